@@ -59,6 +59,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/cluster_secret.c agents/database/cluster_secret.h \
 	agents/database/database.c agents/database/database.h \
 	agents/database/decision.c agents/database/decision.h \
+	agents/database/decision_explain.c agents/database/decision_explain.h \
 	agents/database/details.c agents/database/details.h \
 	agents/database/events.c agents/database/events.h \
 	agents/database/settings.c agents/database/settings.h \

@@ -1,35 +1,11 @@
 #include "agents/database/decision.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/database/decision_explain.h"
 #include "agents/database/marks.h"
 #include "agents/database/members.h"
-
-__attribute__((format(printf, 2, 3))) static void because(
-    struct decision *decision, const char *format, ...)
-{
-    va_list list;
-
-    va_start(list, format);
-    vsnprintf(decision->why, sizeof decision->why, format, list);
-    va_end(list);
-}
-
-/* Ends a reason with the ways out. `by_setting`: on_possible_loss would be one. */
-static void or_adopt(struct decision *decision,
-                     const struct decision_policy *policy, const char *node,
-                     bool by_setting)
-{
-    size_t len = strlen(decision->why);
-
-    snprintf(decision->why + len, sizeof decision->why - len,
-             ": hotwarm adopt %s %s%s", policy->resource, node,
-             by_setting && !policy->despite_loss
-                 ? " (or on_possible_loss=promote)"
-                 : "");
-}
 
 /* Its newest write is neither in the term's base nor of this term. `term`: the one in which
  * it got that write, or a later one. */
@@ -134,32 +110,6 @@ bool decision_is_surprised(const struct record *record, const char *self,
     provenance = provenance_of(record, node, data);
     return node->foreign != (provenance >= PROVENANCE_FOREIGN) ||
            (provenance == PROVENANCE_STRAY && !node->diverged);
-}
-
-void decision_explain_foreign(const struct record_node *node,
-                              const struct decision_policy *policy,
-                              char why[DECISION_WHY_BYTES])
-{
-    if (node->contests)
-        snprintf(why, DECISION_WHY_BYTES,
-                 "restored or foreign data. Keep: hotwarm adopt %.90s %s; "
-                 "discard: hotwarm reinit %.90s %s",
-                 policy->resource, node->name, policy->resource, node->name);
-    else
-        snprintf(why, DECISION_WHY_BYTES,
-                 "its data are not known as this database's. To replace them: "
-                 "hotwarm reinit %.100s %s",
-                 policy->resource, node->name);
-}
-
-void decision_explain_nofailover(const char *node,
-                                 const struct decision_policy *policy,
-                                 char why[DECISION_WHY_BYTES])
-{
-    snprintf(
-        why, DECISION_WHY_BYTES,
-        "%s is never promoted. To allow it: pcs resource update %s nofailover=",
-        node, policy->resource);
 }
 
 /* --- which position has every acknowledged write --- */
@@ -302,22 +252,6 @@ static const struct position *needed_by_all(const struct record *record)
     return newest(record, false);
 }
 
-/* Lists the nodes that a promotion waits for. */
-static void name_missing(const struct record *record, char *text, size_t size)
-{
-    text[0] = '\0';
-    for (size_t i = 0; i < record->count; i++) {
-        const struct record_node *node = &record->nodes[i];
-
-        if ((node->member || strcmp(node->name, record->primary) == 0) &&
-            is_missing(record, node))
-            snprintf(text + strlen(text), size - strlen(text), "%s%s",
-                     text[0] == '\0' ? "" : ", ", node->name);
-    }
-    if (text[0] == '\0')
-        snprintf(text, size, "%s", record->primary);
-}
-
 /* --- promotion --- */
 
 /* Whether a copy from the term that ends can hold only writes that `own` has. That is so after
@@ -429,8 +363,7 @@ static bool plan_promotion(const struct record *record,
                     !position_has(&node->position, &own->position)
                 ? VERDICT_REBUILD
                 : VERDICT_FETCH;
-        because(decision, "%s holds writes that %s lacks", node->name,
-                own->name);
+        decision_explain_source(own->name, decision);
         return true;
     }
     return false;
@@ -483,10 +416,8 @@ static void promote_first(const struct record *record,
             (position_compare(&node->position, &best->position) ==
                  POSITION_DIVERGED ||
              (node->position.count == 0) || (best->position.count == 0))) {
-            because(decision,
-                    "%s and %s hold different data: type hotwarm adopt %s NODE "
-                    "for the node whose data count",
-                    best->name, node->name, policy->resource);
+            decision_explain_different(best->name, node->name, policy,
+                                       decision);
             return;
         }
         if (best == NULL || position_has(&node->position, &best->position))
@@ -494,17 +425,14 @@ static void promote_first(const struct record *record,
     }
     if (record->count < policy->expected &&
         (best == NULL || !policy->despite_loss)) {
-        because(decision, "%s may hold data. Start it, or do without",
-                policy->unreported[0] != '\0' ? policy->unreported
-                                              : "another node");
-        or_adopt(decision, policy, (best != NULL ? best : own)->name,
-                 best != NULL);
+        decision_explain_unheard((best != NULL ? best : own)->name,
+                                 best != NULL, policy, decision);
         return;
     }
     if (best != NULL && own->empty) {
         decision->verdict = VERDICT_REBUILD;
         snprintf(decision->node, sizeof decision->node, "%s", best->name);
-        because(decision, "%s holds the data", best->name);
+        decision_explain_first_source(decision);
         return;
     }
     if (best == NULL)
@@ -512,11 +440,10 @@ static void promote_first(const struct record *record,
     if (!plan_promotion(record, own, &best->position, without_copies,
                         decision) &&
         !plan_promotion(record, own, &best->position, policy, decision)) {
-        because(decision,
-                "%s has more data, and does not answer. Accept the loss",
-                best->name);
-        best = best_available(record, own, policy);
-        or_adopt(decision, policy, (best != NULL ? best : own)->name, false);
+        const struct record_node *left = best_available(record, own, policy);
+
+        decision_explain_silent(best->name, (left != NULL ? left : own)->name,
+                                policy, decision);
     }
 }
 
@@ -578,63 +505,20 @@ static bool plan_without_loss(const struct record *record,
     return false;
 }
 
-/* A member that runs, but has not reported yet; or NULL. */
-static const struct record_node *about_to_report(
-    const struct record *record, const struct decision_policy *policy)
-{
-    for (size_t i = 0; i < record->count; i++) {
-        const struct record_node *node = &record->nodes[i];
-
-        if (node->member && !record_is_final(record, node) &&
-            (policy->current[i] || policy->answers[i]) && !policy->silent[i])
-            return node;
-    }
-    return NULL;
-}
-
-/* `left`: the node with which the least is lost; NULL if none has usable data. */
 static void explain_wait(const struct record *record, const char *self,
                          const struct record_node *left,
                          const struct decision_policy *policy,
                          struct decision *decision)
 {
-    const struct record_node *primary = record_get(record, record->primary);
-    const struct record_node *standby =
-        running_standby(record, needed_by_all(record), policy);
-    const struct record_node *late = about_to_report(record, policy);
-    /* Adopting an empty node would replace all data. */
-    const char *node = left != NULL && !left->empty ? left->name : "NODE";
-    char missing[DECISION_WHY_BYTES / 2];
+    const struct position *all = needed_by_all(record);
+    struct decision_obstacles obstacles = {
+        .left = left,
+        .standby = running_standby(record, all, policy),
+        .vanished = has_vanished(record) && all != NULL};
 
-    if (late != NULL) {
-        because(decision, "%s has not reported its replication position",
-                late->name);
-        return;
-    }
-    if (standby != NULL && primary != NULL && primary->unverified) {
-        because(
-            decision,
-            "%s restarted and may have lost data, %s may lack writes. Choose",
-            primary->name, standby->name);
-        node = "NODE";
-    } else if (has_vanished(record) && needed_by_all(record) != NULL) {
-        because(decision,
-                "the data directory on %s is empty: check its mount. Or accept "
-                "the loss",
-                record->primary);
-    } else if (record_is_final(record, primary) &&
-               is_missing(record, primary)) {
-        because(decision,
-                "%s was written to while it was read-only. To keep its data",
-                primary->name);
-        or_adopt(decision, policy, primary->name, false);
-        return;
-    } else {
-        name_missing(record, missing, sizeof missing);
-        because(decision, "%s may hold writes that %s lacks. Accept the loss",
-                missing, self);
-    }
-    or_adopt(decision, policy, node, left != NULL && !left->empty);
+    for (size_t i = 0; i < record->count; i++)
+        obstacles.missing[i] = is_missing(record, &record->nodes[i]);
+    decision_explain_wait(record, self, &obstacles, policy, decision);
 }
 
 /* True, with a reason, if foreign data need a decision first. */
@@ -672,7 +556,7 @@ void decision_promote(const struct record *record, const char *self,
         return;
     }
     if (!record_is_final(record, own)) {
-        because(decision, "%s has not reported its replication position", self);
+        decision_explain_unreported(self, decision);
         return;
     }
     if (record->term == 0) {
@@ -712,10 +596,7 @@ void decision_join(const struct record *record, const char *self,
     snprintf(decision->node, sizeof decision->node, "%s", record->primary);
     node = record_node(&decision->next, self);
     if (node == NULL) {
-        because(
-            decision,
-            "the record is full: more than %d nodes have held this database",
-            RECORD_NODES);
+        decision_explain_full(decision);
         return;
     }
     if (node->foreign)
@@ -724,10 +605,7 @@ void decision_join(const struct record *record, const char *self,
         has_diverged(record, node->term, position) ||
         (node->empty && !record->complete)) {
         decision->verdict = VERDICT_REBUILD;
-        because(decision, "%s %s", self,
-                node->empty         ? "has no data yet"
-                : node->copies == 0 ? "holds writes that the primary lacks"
-                                    : "cannot continue with the data it has");
+        decision_explain_rebuild(node, decision);
         return;
     }
     decision->verdict = VERDICT_GO;
