@@ -83,6 +83,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/members.c agents/database/members.h \
 	agents/database/param.h \
 	agents/database/placement.c agents/database/placement.h \
+	agents/database/pooler.c agents/database/pooler.h \
 	agents/database/ports.c agents/database/ports.h \
 	agents/database/route.c agents/database/route.h \
 	agents/database/probe.c agents/database/probe.h \

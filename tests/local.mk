@@ -16,6 +16,7 @@ ocf_scripts = \
 	tests/ocf/run-metadata-selftest \
 	tests/ocf/run-mysql \
 	tests/ocf/run-pgsql \
+	tests/ocf/run-pooler \
 	tests/ocf/run-redis \
 	tests/ocf/run-service \
 	tests/ocf/run-tally \

@@ -20,6 +20,7 @@
 #include "agents/database/marks.h"
 #include "agents/database/outcome.h"
 #include "agents/database/placement.h"
+#include "agents/database/pooler.h"
 #include "agents/database/probe.h"
 
 enum {
@@ -451,6 +452,8 @@ static int demote(struct ocf *ocf)
     if (program.state == PROGRAM_STOPPED)
         return program.answered ? OCF_SUCCESS : halt_unmanaged(ocf);
     action_begin(&action, ocf);
+    if (program.state == PROGRAM_RUNS)
+        pooler_pause(&action);
     result = demote_primary(&action);
     events_note_demotion(
         &action, program.state == PROGRAM_RUNS ? result : FAILOVER_FAILED);
@@ -649,4 +652,12 @@ const struct ocf_action database_actions[DATABASE_ACTIONS] = {
      .timeout_s = 20},
     {.name = "step", .run = step_run, .internal = true, .timeout_s = 120},
     {.name = "assess", .run = step_assess, .internal = true, .timeout_s = 30},
+    {.name = "pause-pooler",
+     .run = pooler_run_pause,
+     .internal = true,
+     .timeout_s = 60},
+    {.name = "resume-pooler",
+     .run = pooler_run_resume,
+     .internal = true,
+     .timeout_s = 60},
 };

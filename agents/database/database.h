@@ -43,7 +43,7 @@
 #include "lib/ocf.h"
 #include "lib/tally.h"
 
-enum { DATABASE_ACTIONS = 13 };
+enum { DATABASE_ACTIONS = 15 };
 
 struct routes;
 
@@ -67,6 +67,7 @@ struct database_kind {
     size_t group_param, loss_param, agent_port_param, strict_param;
     size_t nofailover_param, nosync_param;
     size_t failover_param, lease_param;
+    size_t poolers_param, pause_param, resume_param, pooler_timeout_param;
 
     /* Debian's package of the server, if no version of it is installed and no parameter names
      * its executable; else NULL. Such a node cannot have the database. Sets no reason. */

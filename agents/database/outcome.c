@@ -2,6 +2,7 @@
 
 #include "agents/common/followers.h"
 #include "agents/database/events.h"
+#include "agents/database/pooler.h"
 
 /* Without the group or an answer of the server, announcements stay as they are. */
 enum failover_result outcome_publish(struct action *action,
@@ -29,5 +30,8 @@ enum failover_result outcome_publish(struct action *action,
                            followers_is_promoted(ocf_instance(action->ocf))));
     if (failover->serves || failover->overtaken)
         followers_announce(action->ocf, failover->serves, failover->primary);
+    if (result == FAILOVER_DONE && failover->state == HEALTH_PRIMARY &&
+        failover->serves)
+        pooler_resume(action);
     return result;
 }

@@ -2,7 +2,8 @@
  *
  * WHAT
  *   Load balancers get the server's role (agent_port), followers the node's (followers.h), the
- *   replica group its health and events, and Pacemaker its promotion score.
+ *   replica group its health and events, and Pacemaker its promotion score. A primary
+ *   that serves resumes connection poolers (pooler.h).
  */
 #ifndef HOTWARM_AGENTS_DATABASE_OUTCOME_H
 #define HOTWARM_AGENTS_DATABASE_OUTCOME_H

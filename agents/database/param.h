@@ -2,6 +2,8 @@
 #ifndef HOTWARM_AGENTS_DATABASE_PARAM_H
 #define HOTWARM_AGENTS_DATABASE_PARAM_H
 
+#include <string.h>
+
 #include "agents/common/argv.h"
 #include "agents/common/names.h"
 #include "agents/common/nodes.h"
@@ -171,6 +173,57 @@
             "copy. false: the copy does not start. true: the node deletes "    \
             "its data first, provided that the primary is running. It keeps "  \
             "the log of any writes that no other node has."                    \
+    }
+
+enum { DATABASE_POOLERS_BYTES = 1024 };
+
+static inline bool database_param_is_poolers(const char *text)
+{
+    return strlen(text) < DATABASE_POOLERS_BYTES;
+}
+
+#define DATABASE_PARAM_POOLERS                                                 \
+    {                                                                          \
+        .name = "poolers", .type = OCF_TYPE_STRING, .flags = OCF_RELOADABLE,   \
+        .accepts = database_param_is_poolers, .allowed = "at most 1023 bytes", \
+        .shortdesc = "Connection poolers that a planned move pauses",          \
+        .longdesc = "Host names or other words, separated by spaces or "       \
+                    "commas. pooler_pause_command and pooler_resume_command "  \
+                    "run for all of them at the same time, with the word in "  \
+                    "$HOTWARM_POOLER. Default: each command runs once."        \
+    }
+
+#define DATABASE_PARAM_PAUSE                                                   \
+    {                                                                          \
+        .name = "pooler_pause_command", .type = OCF_TYPE_STRING,               \
+        .flags = OCF_RELOADABLE,                                               \
+        .shortdesc = "Command that pauses a connection pooler",                \
+        .longdesc =                                                            \
+            "A shell command that returns when the pooler holds new "          \
+            "transactions back, and the running ones have ended. It runs as "  \
+            "root on the primary's node, before a planned move. If it fails, " \
+            "the move goes on. Keep passwords in a file, not in the command."  \
+    }
+
+#define DATABASE_PARAM_RESUME                                                  \
+    {                                                                          \
+        .name = "pooler_resume_command", .type = OCF_TYPE_STRING,              \
+        .flags = OCF_RELOADABLE,                                               \
+        .shortdesc = "Command that resumes a connection pooler",               \
+        .longdesc =                                                            \
+            "A shell command that runs as root on a node that has just "       \
+            "become the primary, for at most 10 seconds. After a pause, the "  \
+            "primary's monitors repeat it until it succeeds. It may also run " \
+            "for a pooler that is not paused."                                 \
+    }
+
+#define DATABASE_PARAM_POOLER_TIMEOUT                                          \
+    {                                                                          \
+        .name = "pooler_timeout", .type = OCF_TYPE_TIME,                       \
+        .flags = OCF_RELOADABLE, .fallback = "2s", .min = 100, .max = 25000,   \
+        .shortdesc = "How long a move waits for the poolers to pause",         \
+        .longdesc = "After this time, pooler_pause_command is killed, and "    \
+                    "the move ends the transactions that still run."           \
     }
 
 /* More options for the server; EXAMPLE is one. */

@@ -9,6 +9,7 @@
 #include "agents/database/mysql/session.h"
 #include "agents/database/mysql/start.h"
 #include "agents/database/mysql/status.h"
+#include "agents/database/pooler.h"
 #include "agents/database/unmanaged.h"
 #include "build-config.h"
 
@@ -29,8 +30,11 @@ static unsigned acks(const struct ocf *ocf)
 static const char *clash(const struct ocf *ocf, size_t *param)
 {
     const bool in_place = ocf_number(ocf, MYSQL_COPY_IN_PLACE) != 0;
+    const char *why = pooler_clash(ocf, param);
     char version[MYSQL_PATH_BYTES];
 
+    if (why != NULL)
+        return why;
     *param = in_place ? MYSQL_COPY_IN_PLACE : MYSQL_COPY_COMMAND;
     if ((in_place || *ocf_text(ocf, MYSQL_COPY_COMMAND) != '\0') &&
         mysql_paths_version(ocf, version) && strstr(version, "MariaDB") == NULL)
@@ -102,6 +106,11 @@ static const struct database_kind kind = {.driver = &mysql_driver,
                                           .copy_port = copy_port,
                                           .failover_param = MYSQL_FAILOVER,
                                           .lease_param = MYSQL_LEASE,
+                                          .poolers_param = MYSQL_POOLERS,
+                                          .pause_param = MYSQL_PAUSE,
+                                          .resume_param = MYSQL_RESUME,
+                                          .pooler_timeout_param =
+                                              MYSQL_POOLER_TIMEOUT,
                                           .hangs = hangs,
                                           .answers = mysql_session_answers,
                                           .find_unmanaged = find_unmanaged,

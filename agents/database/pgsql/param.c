@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "agents/database/param.h"
+#include "agents/database/pooler.h"
 
 /* PostgreSQL truncates longer names. */
 static bool is_role(const char *text)
@@ -33,6 +34,10 @@ const struct ocf_param pgsql_param_table[PGSQL_PARAMS] = {
     [PGSQL_LOSS] = DATABASE_PARAM_LOSS,
     [PGSQL_NOFAILOVER] = DATABASE_PARAM_NOFAILOVER,
     [PGSQL_NOSYNC] = DATABASE_PARAM_NOSYNC,
+    [PGSQL_POOLERS] = DATABASE_PARAM_POOLERS,
+    [PGSQL_PAUSE] = DATABASE_PARAM_PAUSE,
+    [PGSQL_RESUME] = DATABASE_PARAM_RESUME,
+    [PGSQL_POOLER_TIMEOUT] = DATABASE_PARAM_POOLER_TIMEOUT,
     [PGSQL_PGCTL] = DATABASE_PARAM_PATH(
         "pgctl", NULL, "Any program of the PostgreSQL version to run",
         "The agent runs postgres, initdb and pg_basebackup from the same "
@@ -186,8 +191,10 @@ bool pgsql_param_is_sync(const struct ocf *ocf)
 
 const char *pgsql_param_clash(const struct ocf *ocf, size_t *param)
 {
-    if (pgsql_param_is_sync(ocf))
-        return NULL;
+    const char *why = pooler_clash(ocf, param);
+
+    if (why != NULL || pgsql_param_is_sync(ocf))
+        return why;
     *param = PGSQL_STRICT;
     if (ocf_number(ocf, PGSQL_STRICT) != 0)
         return "must be false with rep_mode=async";
