@@ -163,6 +163,7 @@ cluster_files = \
 	tests/cluster/balancer \
 	tests/cluster/broken \
 	tests/cluster/clients/address-clients \
+	tests/cluster/clients/arp-client \
 	tests/cluster/clients/eager-clients \
 	tests/cluster/clients/database-clients \
 	tests/cluster/clients/dump \
@@ -203,6 +204,8 @@ cluster_files = \
 	tests/cluster/lib/database-stock \
 	tests/cluster/lib/docs-databases \
 	tests/cluster/lib/docs-groups \
+	tests/cluster/lib/fast \
+	tests/cluster/lib/fast-rounds \
 	tests/cluster/lib/outages-database \
 	tests/cluster/lib/outages-group \
 	tests/cluster/lib/outages-rewind \
@@ -216,6 +219,7 @@ cluster_files = \
 	tests/cluster/metrics \
 	tests/cluster/operator \
 	tests/cluster/outages \
+	tests/cluster/overload \
 	tests/cluster/packages \
 	tests/cluster/pair \
 	tests/cluster/pgbackrest \
@@ -232,6 +236,7 @@ cluster_files = \
 	tests/cluster/suite \
 	tests/cluster/tools/database-table \
 	tests/cluster/tools/judge \
+	tests/cluster/tools/syslog \
 	tests/cluster/tools/table \
 	tests/cluster/tools/transcript \
 	tests/cluster/tools/verify \
