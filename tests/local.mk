@@ -223,6 +223,7 @@ cluster_files = \
 	tests/cluster/packages \
 	tests/cluster/pair \
 	tests/cluster/pgbackrest \
+	tests/cluster/pooler \
 	tests/cluster/pgsql-upgrade \
 	tests/cluster/queue \
 	tests/cluster/redis-takeover \

@@ -46,14 +46,15 @@ struct debt {
 
 /* --- what the group knows --- */
 
-static void name_keys(const struct ocf *ocf, const char *pooler,
-                      struct keys *keys)
+static struct keys keys_of(const struct ocf *ocf, const char *pooler)
 {
     const char *name = ocf_instance(ocf);
+    struct keys keys;
 
-    snprintf(keys->pauses, KEY_BYTES, "hotwarm:pauses:%s:%s", name, pooler);
-    snprintf(keys->resumed, KEY_BYTES, "hotwarm:resumed:%s:%s", name, pooler);
-    snprintf(keys->pausing, KEY_BYTES, "hotwarm:pausing:%s:%s", name, pooler);
+    snprintf(keys.pauses, KEY_BYTES, "hotwarm:pauses:%s:%s", name, pooler);
+    snprintf(keys.resumed, KEY_BYTES, "hotwarm:resumed:%s:%s", name, pooler);
+    snprintf(keys.pausing, KEY_BYTES, "hotwarm:pausing:%s:%s", name, pooler);
+    return keys;
 }
 
 static bool succeeded(struct redisReply *reply)
@@ -182,10 +183,10 @@ void pooler_resume(struct action *action)
     size_t count = ocf_given(action->ocf, action->kind->resume_param)
                        ? list_poolers(action->ocf, text, poolers)
                        : 0;
-    struct keys keys;
 
     for (size_t i = 0; i < count; i++) {
-        name_keys(action->ocf, poolers[i], &keys);
+        struct keys keys = keys_of(action->ocf, poolers[i]);
+
         if (action->failover.opened || read_debt(&action->store, &keys).owed)
             start(action->ocf, true, i, poolers[i]);
     }
@@ -213,13 +214,12 @@ static const char *own_pooler(void)
 
 /* Reading the record connects to the group. */
 static void begin(const struct ocf *ocf, struct record_store_conn *store,
-                  struct keys *keys, uint64_t until_ms)
+                  uint64_t until_ms)
 {
     const struct database_kind *kind = ocf_kind(ocf);
     struct record record;
 
     setsid();
-    name_keys(ocf, own_pooler(), keys);
     record_store_open(store, ocf_text(ocf, kind->group_param),
                       ocf_instance(ocf), until_ms);
     record_store_group.read(store, &record);
@@ -259,10 +259,10 @@ int pooler_run_pause(struct ocf *ocf)
     uint64_t until_ms =
         ocf_now_ms() + (uint64_t)ocf_number(ocf, kind->pooler_timeout_param);
     struct record_store_conn store;
-    struct keys keys;
+    struct keys keys = keys_of(ocf, own_pooler());
     bool paused;
 
-    begin(ocf, &store, &keys, until_ms);
+    begin(ocf, &store, until_ms);
     while (flock(STDOUT_FILENO, LOCK_EX | LOCK_NB) != 0 &&
            ocf_now_ms() < until_ms)
         poll(NULL, 0, POLL_MS);
@@ -313,11 +313,11 @@ int pooler_run_resume(struct ocf *ocf)
     const struct database_kind *kind = ocf_kind(ocf);
     uint64_t until_ms = ocf_now_ms() + ADDRESS_MS;
     struct record_store_conn store;
-    struct keys keys;
+    struct keys keys = keys_of(ocf, own_pooler());
     struct debt debt;
     bool resumed;
 
-    begin(ocf, &store, &keys, ocf_now_ms() + GROUP_MS);
+    begin(ocf, &store, ocf_now_ms() + GROUP_MS);
     debt = read_debt(&store, &keys);
     /* After one connection that fails, PgBouncer rejects clients until another succeeds. */
     while (!has_addresses(ocf) && ocf_now_ms() < until_ms)
