@@ -260,11 +260,15 @@ EXTRA_DIST += \
 	tests/bench/asker \
 	tests/bench/balancer \
 	tests/bench/clients.c \
+	tests/bench/contenders/hotwarm \
+	tests/bench/databases \
 	tests/bench/failover \
 	tests/bench/gap \
+	tests/bench/lease-cost \
 	tests/bench/peers \
 	tests/bench/plot \
 	tests/bench/profile \
+	tests/bench/rounds \
 	tests/bench/size \
 	tests/bench/size-nodes \
 	tests/check \
