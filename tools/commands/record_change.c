@@ -2,13 +2,14 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "tools/commands/confirm.h"
 #include "tools/output/findings.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
 
-enum { GROUP_WAIT_MS = 30000, WRITE_ATTEMPTS = 10 };
+enum { GROUP_WAIT_MS = 30000, WRITE_ATTEMPTS = 10, SHOWN_AUTHOR = 8 };
 
 const struct usage_option record_change_options[RECORD_CHANGE_OPTIONS] = {
     [RECORD_CHANGE_CHECK] = {.name = "check",
@@ -141,23 +142,43 @@ static int read_plan(struct attempt *attempt)
     return code;
 }
 
+/* The newest write identifies a position. Its author may be a UUID or a hash. */
+static void shorten_position(json_t *row)
+{
+    struct position position;
+
+    if (!position_parse(tree_get_text(row, "position"), &position) ||
+        position.count == 0)
+        return;
+    tree_text(row, "position", "%.*s%s:%" PRIu64, SHOWN_AUTHOR,
+              position.parts[0].author,
+              strlen(position.parts[0].author) > SHOWN_AUTHOR ? "..." : "",
+              position.parts[0].last);
+}
+
 static void print_members(const json_t *result)
 {
+    json_t *rows = json_deep_copy(json_object_get(result, "members"));
     bool forecast = false;
 
-    TREE_EACH (member, result, "members")
-        forecast = forecast || tree_has(member, "running");
+    TREE_EACH (row, rows, NULL) {
+        if (tree_has(row, "running"))
+            forecast = true;
+        else
+            shorten_position(row);
+    }
     if (forecast)
-        text_table(result, "members", "NODE:node", "RUNS:running", "ROLE:role",
+        text_table(rows, NULL, "NODE:node", "RUNS:running", "ROLE:role",
                    "OF:source", "SAME:same", "CHANGE:change",
                    "POSITION:position");
-    else if (tree_has(tree_item(result, "members", 0), "change"))
-        text_table(result, "members", "NODE:node", "ROLE:role", "DATA:data",
+    else if (tree_has(json_array_get(rows, 0), "change"))
+        text_table(rows, NULL, "NODE:node", "ROLE:role", "DATA:data",
                    "SAME:same", "CHANGE:change", "FINAL:final",
                    "POSITION:position");
     else
-        text_table(result, "members", "NODE:node", "DATA:data",
-                   "OUTCOME:outcome", "FINAL:final", "POSITION:position");
+        text_table(rows, NULL, "NODE:node", "DATA:data", "OUTCOME:outcome",
+                   "FINAL:final", "POSITION:position");
+    json_decref(rows);
 }
 
 static void print_plan(const json_t *result)

@@ -74,6 +74,33 @@ static const char *cell(const json_t *row, const char *column,
     return text;
 }
 
+static size_t item_length(const char *list)
+{
+    size_t len = strcspn(list, ",");
+
+    return len + (list[len] == ',');
+}
+
+/* As wrap, for a text without blanks: it breaks after commas. */
+static void wrap_list(const char *list, size_t at)
+{
+    size_t indent = at;
+
+    for (const char *item = list; *item != '\0'; item += item_length(item)) {
+        if (at + item_length(item) > TEXT_COLUMNS)
+            indent = 4;
+    }
+    for (size_t len; (len = item_length(list)) > 0; list += len) {
+        if (at > indent && at + len > TEXT_COLUMNS) {
+            printf("\n%*s", (int)indent, "");
+            at = indent;
+        }
+        printf("%.*s", (int)len, list);
+        at += len;
+    }
+    putchar('\n');
+}
+
 /* A negative width: at the left. */
 static void print_row(const json_t *row, const char *const *columns,
                       const int *widths)
@@ -84,7 +111,8 @@ static void print_row(const json_t *row, const char *const *columns,
     for (size_t i = 0; columns[i] != NULL; i++) {
         at += printf("  ");
         if (columns[i + 1] == NULL && widths[i] < 0) {
-            wrap(cell(row, columns[i], text), (size_t)at);
+            const char *last = cell(row, columns[i], text);
+            (strchr(last, ' ') != NULL ? wrap : wrap_list)(last, (size_t)at);
             return;
         }
         at += printf("%*s", widths[i], cell(row, columns[i], text));

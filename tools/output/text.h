@@ -19,7 +19,7 @@ void text_paragraph(enum text_tone tone, const char *lead, const char *format,
 
 /* That list of `object`, a row for each item. Each column is
  * "HEADING:key". Numbers are right-aligned, flags are yes or no, what is missing is
- * "-". The last column wraps if necessary. */
+ * "-". The last column wraps if necessary: at blanks, or else after commas. */
 #define text_table(object, list, ...)                                          \
     text_columns(object, list, (const char *const[]){__VA_ARGS__, NULL})
 void text_columns(const json_t *object, const char *list,
