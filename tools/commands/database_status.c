@@ -178,7 +178,7 @@ void database_status_show(const struct group *group)
 {
     json_t *result = json_incref(group->tree);
 
-    tree_string(result, "state", overview_state(group));
+    overview_add_state(group);
     if (tree_get_flag(result, "serving"))
         group_nodes(group, "serves", result, "serves_on");
     reports_add_differences(group, result);

@@ -12,7 +12,7 @@
 #include "tools/output/report.h"
 #include "tools/output/text.h"
 
-const char *overview_state(const struct group *group)
+static const char *state_of(const struct group *group)
 {
     bool fault = tree_count(group->tree, "members", "sound") <
                  tree_get_number(group->tree, "voters");
@@ -20,6 +20,7 @@ const char *overview_state(const struct group *group)
     TREE_EACH (member, group->tree, "members")
         fault |= diagnose_is_fault(member);
     fault |= json_is_false(json_object_get(group->tree, "redundant"));
+    fault |= tree_get_flag(group->cluster, "needs_device");
     if (tree_is(group->tree, "source", "files"))
         return "unknown";
     if (!tree_get_flag(group->tree, "serving"))
@@ -28,6 +29,15 @@ const char *overview_state(const struct group *group)
            : fault                                              ? "degraded"
            : database_unreported(group->tree) > 0               ? "unknown"
                                                                 : "ok";
+}
+
+void overview_add_state(const struct group *group)
+{
+    tree_string(group->tree, "state", state_of(group));
+    if (tree_get_flag(group->cluster, "needs_device"))
+        cluster_note(group->cluster,
+                     "The quorum device does not vote, so the loss of one node "
+                     "may stop all resources. Run hotwarm doctor.");
 }
 
 static void add_kind(const struct group *group, json_t *row)
@@ -61,7 +71,7 @@ static void add_resource(const struct group *group, void *result)
 
     add_kind(group, row);
     add_degraded_result(group, row);
-    tree_string(row, "state", overview_state(group));
+    overview_add_state(group);
     if (tree_get_flag(row, "serving"))
         group_nodes(group, "serves", row, "serves_on");
     if (!tree_is(row, "source", "files") &&

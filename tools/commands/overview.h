@@ -7,7 +7,7 @@
 /* Once, if `interval_s` is 0; else repeatedly, until a signal ends the process. */
 int overview_show(const struct call *call, unsigned interval_s);
 
-/* ok, degraded, DOWN, disabled, unmanaged or unknown. */
-const char *overview_state(const struct group *group);
+/* Sets "state" of the group's tree: ok, degraded, DOWN, disabled, unmanaged or unknown. */
+void overview_add_state(const struct group *group);
 
 #endif

@@ -45,10 +45,12 @@ static void check_quorum(json_t *result, const json_t *cluster,
     if (!two_node && tree_size(cluster, "nodes") == 2 &&
         !tree_has(corosync, "quorum.device.model"))
         findings_add(result, DOCTOR_TWO_NODE, NULL);
-    if (corosync_lacks_device(corosync))
-        findings_add(result, DOCTOR_QUORUM_DEVICE, NULL,
-                     tree_get_text(corosync, "quorum.device.net.host"),
-                     tree_get_text(cluster, "local"));
+    TREE_EACH (node, cluster, "nodes") {
+        if (tree_get_flag(node, "lacks_device"))
+            findings_add(result, DOCTOR_QUORUM_DEVICE, NULL,
+                         tree_get_text(corosync, "quorum.device.net.host"),
+                         tree_get_text(node, "name"));
+    }
 }
 
 void doctor_corosync(json_t *result, const json_t *cluster, uint64_t wanted_ms)

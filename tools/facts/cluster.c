@@ -80,6 +80,9 @@ json_t *cluster_read(void)
     tree_list(cluster, "notes");
     corosync_read(corosync);
     find_local(cluster, corosync);
+    tree_flag(
+        cluster, "needs_device",
+        corosync_read_device(corosync, json_object_get(cluster, "nodes")));
     if (!live)
         cluster_note(cluster, "Pacemaker does not answer on this node. %s",
                      configured ? "Nodes and resources are those of its last "

@@ -7,10 +7,12 @@
  *      configured          there is a configuration at all
  *      local, dc           names of nodes
  *      quorate, mixed_versions
+ *      needs_device        the quorum device is away, and the loss of a node could end the quorum
  *      corosync            corosync.h
  *      properties, fence_parameters                             texts by their names
  *      nodes[]             name, id, attributes, and state: online, standby, maintenance,
- *                          offline, unclean or unknown; pending: it is about to join
+ *                          offline, unclean or unknown; pending: it is about to join;
+ *                          lacks_device: the quorum device does not vote for it
  *      resources[]         those of ocf:hotwarm
  *         name, agent, clone, parameters
  *         top              the clone or group that it is in, or its own name

@@ -143,19 +143,34 @@ bool corosync_spare_votes(uint64_t *spare)
     return quorum > 0 && votes >= quorum;
 }
 
-/* This node's row of the membership has the flags "A,V" if the device is alive and votes. */
-bool corosync_lacks_device(const json_t *settings)
+/* A row of the membership is "ID VOTES FLAGS NAME". The flags begin with "A,V" if the device is
+ * alive and votes. The device's own row has the id 0. */
+bool corosync_read_device(const json_t *settings, json_t *nodes)
 {
-    char *text, *line;
+    uint64_t total = 0, most = 0;
+    char *text, *line, *end;
     bool lacks = false;
 
     if (!tree_has(settings, "quorum.device.model"))
         return false;
     run_tool((const char *[]){"corosync-quorumtool", "-s", NULL}, RUN_ASK_MS,
              &text);
-    for (char *rest = text; (line = strsep(&rest, "\n")) != NULL;)
-        lacks |=
-            strstr(line, "(local)") != NULL && strstr(line, " A,V,") == NULL;
+    uint64_t quorum = number_after(text, "\nQuorum:");
+    for (char *rest = text; (line = strsep(&rest, "\n")) != NULL;) {
+        uint64_t id = strtoull(line, &end, 10), votes = strtoull(end, NULL, 10);
+
+        if (id == 0)
+            continue;
+        total += votes;
+        most = votes > most ? votes : most;
+        if (strstr(line, " A,V,") != NULL)
+            continue;
+        lacks = true;
+        TREE_EACH (node, nodes, NULL) {
+            if (tree_get_number(node, "id") == id)
+                tree_flag(node, "lacks_device", true);
+        }
+    }
     free(text);
-    return lacks;
+    return lacks && total - most < quorum;
 }

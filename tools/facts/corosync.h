@@ -26,8 +26,10 @@ const char *corosync_address(const json_t *settings, uint64_t id);
 /* Whether at most one side of a cut keeps quorum in a cluster of two Pacemaker nodes. */
 bool corosync_breaks_ties(const json_t *settings);
 
-/* Whether a quorum device is configured, and Corosync runs here without its votes. */
-bool corosync_lacks_device(const json_t *settings);
+/* Sets "lacks_device" of those `nodes` (cluster.h) that run Corosync without the vote of the
+ * configured quorum device. Returns whether the loss of one node could end the quorum for that
+ * reason. */
+bool corosync_read_device(const json_t *settings, json_t *nodes);
 
 /* How long it takes to declare a node dead: the token, and then the consensus. */
 uint64_t corosync_detection_ms(const json_t *settings);

@@ -192,7 +192,7 @@ json_t *gather_all(struct gather *gather)
     question.cluster = gather_cluster(gather);
     tree_string(all, "node", tree_get_text(question.cluster, "local"));
     tree_string(all, "version", PACKAGE_VERSION);
-    tree_copy(all, question.cluster, "live quorate notes");
+    tree_copy(all, question.cluster, "live quorate needs_device notes");
     tree_flag(all, "late",
               tree_get_flag(question.cluster, "late") ||
                   (tree_get_flag(question.cluster, "runs") &&
