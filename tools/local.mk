@@ -33,6 +33,7 @@ libadmin_a_SOURCES = \
 	tools/commands/restore.c \
 	tools/commands/setup.c \
 	tools/commands/setup_cib.c tools/commands/setup_cib.h \
+	tools/commands/setup_fast.c tools/commands/setup_fast.h \
 	tools/commands/setup_lines.c tools/commands/setup_lines.h \
 	tools/commands/setup_plan.c tools/commands/setup_plan.h \
 	tools/commands/setup_progress.c tools/commands/setup_progress.h \
@@ -45,6 +46,7 @@ libadmin_a_SOURCES = \
 	tools/commands/verify_database.c tools/commands/verify_database.h \
 	tools/doctor/doctor.c tools/doctor/doctor.h \
 	tools/doctor/doctor_corosync.c \
+	tools/doctor/doctor_fast.c \
 	tools/doctor/doctor_files.c \
 	tools/doctor/doctor_health.c \
 	tools/doctor/doctor_pacemaker.c \
@@ -57,6 +59,7 @@ libadmin_a_SOURCES = \
 	tools/facts/database.c tools/facts/database.h \
 	tools/facts/diagnose.c tools/facts/diagnose.h \
 	tools/facts/failovers.c tools/facts/failovers.h \
+	tools/facts/fast.c tools/facts/fast.h \
 	tools/facts/fencing.c tools/facts/fencing.h \
 	tools/facts/group.c tools/facts/group.h \
 	tools/facts/group_compose.c \

@@ -26,6 +26,7 @@ enum {
     OPTION_ADDRESS,
     OPTION_APPLY,
     OPTION_CRM,
+    OPTION_FAST,
     OPTION_NAME,
     OPTION_GROUP,
     OPTION_PARAMETERS,
@@ -45,6 +46,11 @@ static const struct usage_option options[OPTIONS] = {
                               "takes writes and its standbys are ready."},
     [OPTION_CRM] = {.name = "crm",
                     .text = "Prints lines for crm instead of pcs."},
+    [OPTION_FAST] =
+        {.name = "fast",
+         .text = "Sets failover=fast: a standby takes over without waiting for "
+                 "fencing. The address and the database's balancers follow it. "
+                 "Needs three voters, synchronous replication and nftables."},
     [OPTION_NAME] = {.name = "name",
                      .value = "RESOURCE",
                      .text = "The database's name. Without it: db, with a "
@@ -218,6 +224,35 @@ static bool take_list(const struct call *call, size_t option,
     return good;
 }
 
+static bool take_fast(const struct call *call, struct setup_wish *wish)
+{
+    wish->fast = call->given[OPTION_FAST] != NULL;
+    if (!wish->fast)
+        return true;
+    if (!tree_has(wish->parameters, "failover"))
+        tree_text(wish->parameters, "failover", "fast");
+    if (tree_is(wish->parameters, "failover", "fast"))
+        return true;
+    command_error("--fast sets failover=fast, but --parameters has "
+                  "failover=%.100s; leave one out",
+                  tree_get_text(wish->parameters, "failover"));
+    return false;
+}
+
+static const char *spell_command(const struct call *call, struct buf *line)
+{
+    buf_printf(line, "hotwarm setup %s", call->words[0]);
+    for (size_t i = 0; i < OPTION_TIMEOUT; i++) {
+        if (call->given[i] == NULL)
+            continue;
+        buf_printf(line, " --%s", options[i].name);
+        if (options[i].value != NULL)
+            setup_lines_word(line, " ", call->given[i]);
+    }
+    buf_u8(line, 0);
+    return (const char *)line->data;
+}
+
 static bool take_options(const struct call *call, struct setup_wish *wish)
 {
     if (strchr(wish->agent, ' ') != NULL || wish->agent[0] == '\0' ||
@@ -229,7 +264,8 @@ static bool take_options(const struct call *call, struct setup_wish *wish)
     return take_name(call, OPTION_NAME, &wish->name) &&
            take_name(call, OPTION_GROUP, &wish->group) &&
            take_address(call->given[OPTION_ADDRESS], wish->address) &&
-           take_list(call, OPTION_PARAMETERS, NULL, wish->parameters);
+           take_list(call, OPTION_PARAMETERS, NULL, wish->parameters) &&
+           take_fast(call, wish);
 }
 
 /* ---- text ---- */
@@ -309,7 +345,8 @@ static int conclude(const struct call *call, struct setup_cib *cib,
     TREE_EACH (line, lines, NULL)
         printf("    %s\n", json_string_value(line));
     TREE_EACH (step, steps, NULL)
-        is_new |= tree_is(step, "id", tree_get_text(result, "name"));
+        is_new |= tree_is(step, "kind", "resource") &&
+                  tree_is(step, "id", tree_get_text(result, "name"));
     fflush(stdout);
     return setup_progress_watch(
         result, call, command_number(call, OPTION_TIMEOUT) * 1000, is_new);
@@ -357,13 +394,18 @@ static int read_and_set_up(const struct call *call,
 static int setup_run(const struct call *call)
 {
     json_t *lists = json_object();
+    struct buf typed = {0};
     struct setup_wish wish = {.agent = call->words[0],
                               .parameters = tree_object(lists, "parameters"),
                               .address = tree_object(lists, "address"),
-                              .roles = tree_object(lists, "roles")};
+                              .roles = tree_object(lists, "roles"),
+                              .command = call->given[OPTION_APPLY] == NULL
+                                             ? spell_command(call, &typed)
+                                             : NULL};
     int code = take_options(call, &wish) ? read_and_set_up(call, &wish)
                                          : COMMAND_USAGE;
 
+    buf_free(&typed);
     json_decref(lists);
     return code;
 }

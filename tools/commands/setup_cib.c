@@ -254,7 +254,9 @@ static void add_resource(struct setup_cib *cib, const json_t *step)
         add_operation(cib, primitive, operation);
     if (!tree_has(step, "clone"))
         return;
-    json_t *meta = json_pack("{ss}", "promotable", "true");
+    json_t *meta = json_object();
+    if (tree_get_flag(step, "promotable"))
+        tree_text(meta, "promotable", "true");
     json_object_update(meta, json_object_get(step, "clone_meta"));
     add_set(cib, parent, "meta_attributes", meta, NULL);
     json_decref(meta);
@@ -280,17 +282,18 @@ static void add_element(struct setup_cib *cib, const char *section,
 
 static void add_step(struct setup_cib *cib, const json_t *step)
 {
-    char device[PATH_BYTES / 2 + 64];
+    char primitive[PATH_BYTES / 2 + 64];
 
     if (tree_is(step, "kind", "property")) {
         extend_set(cib, "crm_config", "cluster_property_set", step);
     } else if (tree_is(step, "kind", "default")) {
         extend_set(cib, "rsc_defaults", "meta_attributes", step);
-    } else if (tree_is(step, "kind", "device")) {
-        snprintf(device, sizeof device, "resources//primitive[@id='%s']",
+    } else if (tree_is(step, "kind", "device") ||
+               tree_is(step, "kind", "parameters")) {
+        snprintf(primitive, sizeof primitive, "resources//primitive[@id='%s']",
                  tree_get_text(step, "id"));
-        if (setup_cib_has(cib, device))
-            extend_set(cib, device, "instance_attributes", step);
+        if (setup_cib_has(cib, primitive))
+            extend_set(cib, primitive, "instance_attributes", step);
     } else if (tree_is(step, "kind", "resource")) {
         add_resource(cib, step);
     } else {

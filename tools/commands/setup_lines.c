@@ -2,14 +2,11 @@
 
 #include <string.h>
 
-#include "lib/buf.h"
-
 /* Neither a shell nor crm needs quotes around these. */
 static const char PLAIN[] = "abcdefghijklmnopqrstuvwxyz"
                             "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.:/,+@";
 
-/* No value has a quote: setup_plan.h. */
-static void put_word(struct buf *line, const char *before, const char *word)
+void setup_lines_word(struct buf *line, const char *before, const char *word)
 {
     const char *quote = word[strspn(word, PLAIN)] == '\0' ? "" : "'";
 
@@ -27,7 +24,7 @@ static void put_values(struct buf *line, const char *lead, const json_t *step,
         buf_printf(line, "%s", lead);
     json_object_foreach (values, name, value) {
         buf_printf(line, " %s", name);
-        put_word(line, "=", json_string_value(value));
+        setup_lines_word(line, "=", json_string_value(value));
     }
 }
 
@@ -70,7 +67,10 @@ static void pcs_resource(struct buf *line, const json_t *step)
                tree_get_text(step, "id"), tree_get_text(step, "agent"));
     put_values(line, "", step, "values");
     put_values(line, " meta", step, "meta");
-    put_values(line, " promotable", step, "clone_meta");
+    if (tree_has(step, "clone"))
+        buf_printf(line, tree_get_flag(step, "promotable") ? " promotable"
+                                                           : " clone");
+    put_values(line, "", step, "clone_meta");
 }
 
 static void pcs_step(struct buf *line, const json_t *step)
@@ -83,6 +83,9 @@ static void pcs_step(struct buf *line, const json_t *step)
         put_values(line, "pcs resource defaults update", step, "values");
     } else if (tree_is(step, "kind", "device")) {
         buf_printf(line, "pcs stonith update %s", id);
+        put_values(line, "", step, "values");
+    } else if (tree_is(step, "kind", "parameters")) {
+        buf_printf(line, "pcs resource update %s", id);
         put_values(line, "", step, "values");
     } else if (tree_is(step, "kind", "alert")) {
         buf_printf(line, "pcs alert create id=%s", id);
@@ -100,7 +103,7 @@ static void pcs_step(struct buf *line, const json_t *step)
         bool ban = value_of(step, "resource-discovery")[0] != '\0';
         buf_printf(line, "pcs constraint location add %s %s", id,
                    value_of(step, "rsc"));
-        put_word(line, " ", value_of(step, "node"));
+        setup_lines_word(line, " ", value_of(step, "node"));
         /* pcs takes a negative score for an option. */
         buf_printf(line, " %s",
                    ban ? "-- -INFINITY resource-discovery=never" : "0");
@@ -152,7 +155,10 @@ static void crm_resource(struct buf *line, const json_t *step, json_t *lines)
         return;
     end_line(line, lines);
     buf_printf(line, "clone %s %s", tree_get_text(step, "clone"), id);
-    put_values(line, " meta promotable=true", step, "clone_meta");
+    put_values(line,
+               tree_get_flag(step, "promotable") ? " meta promotable=true"
+                                                 : " meta",
+               step, "clone_meta");
 }
 
 static void crm_step(struct buf *line, const json_t *step, json_t *lines)
@@ -165,7 +171,7 @@ static void crm_step(struct buf *line, const json_t *step, json_t *lines)
         put_values(line, "rsc_defaults", step, "values");
     } else if (tree_is(step, "kind", "alert")) {
         buf_printf(line, "alert %s", id);
-        put_word(line, " ", value_of(step, "path"));
+        setup_lines_word(line, " ", value_of(step, "path"));
     } else if (tree_is(step, "kind", "resource")) {
         crm_resource(line, step, lines);
     } else if (tree_is(step, "kind", "rsc_order")) {
@@ -178,7 +184,7 @@ static void crm_step(struct buf *line, const json_t *step, json_t *lines)
         bool ban = value_of(step, "resource-discovery")[0] != '\0';
         buf_printf(line, "location %s %s %s", id, value_of(step, "rsc"),
                    ban ? "resource-discovery=never -inf:" : "0:");
-        put_word(line, " ", value_of(step, "node"));
+        setup_lines_word(line, " ", value_of(step, "node"));
     }
 }
 
@@ -192,7 +198,8 @@ void setup_lines_crm(const json_t *steps, json_t *lines)
         const char *name;
         crm_step(&line, step, inner);
         end_line(&line, inner);
-        if (!tree_is(step, "kind", "device"))
+        if (!tree_is(step, "kind", "device") &&
+            !tree_is(step, "kind", "parameters"))
             continue;
         json_object_foreach (json_object_get(step, "values"), name, value) {
             tree_text(lines, NULL, "crm resource param %s set %s %s",

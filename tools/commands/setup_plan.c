@@ -6,9 +6,11 @@
 #include <strings.h>
 
 #include "agents/database/marks.h"
+#include "tools/commands/setup_fast.h"
 #include "tools/commands/setup_second.h"
 #include "tools/commands/setup_server.h"
 #include "tools/facts/corosync.h"
+#include "tools/facts/fast.h"
 #include "tools/facts/fencing.h"
 #include "tools/facts/group.h"
 #include "tools/output/findings.h"
@@ -21,8 +23,10 @@ struct plan {
     const json_t *cluster;
     struct setup_cib *cib;
     json_t *result, *steps;
-    json_t *remotes; /* names of Pacemaker Remote and guest nodes */
-    bool sticky;     /* resources inherit a stickiness */
+    json_t *remotes;  /* names of Pacemaker Remote and guest nodes */
+    bool sticky;      /* resources inherit a stickiness */
+    json_t *database; /* as in struct setup_fast */
+    bool is_new;
 };
 
 /* Which nodes run a resource. */
@@ -197,23 +201,34 @@ static void place(const struct plan *plan, const char *name, const char *top,
 }
 
 /* Returns the clone's name. */
-static const char *make_promotable(const struct plan *plan, json_t *step,
-                                   enum reach reach)
+static const char *make_clone(const struct plan *plan, json_t *step,
+                              enum reach reach)
 {
     const char *name = tree_get_text(step, "id"),
                *clone = setup_cib_new_id(plan->cib, "%s-clone", name);
-    json_t *meta = tree_object(step, "clone_meta");
     size_t nodes = count_nodes(plan, reach);
 
     tree_string(step, "clone", clone);
-    tree_text(meta, "promoted-max", "%zu", reach == VOTING_NODES ? nodes : 1);
     if (nodes <
         tree_size(plan->cluster, "nodes") + json_array_size(plan->remotes))
-        tree_text(meta, "clone-max", "%zu", nodes);
+        tree_text(json_object_get(step, "clone_meta"), "clone-max", "%zu",
+                  nodes);
+    place(plan, name, clone, reach);
+    return clone;
+}
+
+static const char *make_promotable(const struct plan *plan, json_t *step,
+                                   enum reach reach)
+{
+    json_t *meta = tree_object(step, "clone_meta");
+
+    tree_flag(step, "promotable", true);
+    tree_text(meta, "promoted-max", "%zu",
+              reach == VOTING_NODES ? count_nodes(plan, reach) : 1);
+    const char *clone = make_clone(plan, step, reach);
     if (reach == DATA_NODES)
         tree_text(meta, "notify", "true");
     tree_text(meta, "interleave", "true");
-    place(plan, name, clone, reach);
     return clone;
 }
 
@@ -355,10 +370,17 @@ static const char *keep_database(const struct plan *plan,
     tree_string(plan->result, "name", name);
     tree_string(plan->result, "group",
                 cluster_parameter(database, "replica_group"));
-    findings_add(plan->result, SETUP_EXISTS, name);
+    bool turns_fast =
+        plan->wish->fast &&
+        !tree_has(json_object_get(database, "parameters"), "failover");
+    if (turns_fast)
+        tree_text(add_step(plan, "parameters", name), "failover", "fast");
+    else
+        findings_add(plan->result, SETUP_EXISTS, name);
     json_object_foreach (plan->wish->parameters, key, value) {
         if (strcmp(cluster_parameter(database, key),
-                   json_string_value(value)) != 0)
+                   json_string_value(value)) != 0 &&
+            !(turns_fast && strcmp(key, "failover") == 0))
             findings_add(plan->result, SETUP_DIFFERS, name, key, name,
                          json_string_value(value));
     }
@@ -375,20 +397,25 @@ static const char *keep_database(const struct plan *plan,
 }
 
 /* Returns the name of its clone. */
-static const char *plan_database(const struct plan *plan)
+static const char *plan_database(struct plan *plan)
 {
     const struct setup_wish *wish = plan->wish;
 
     TREE_EACH (other, plan->cluster, "resources") {
         if (tree_is(other, "agent", wish->agent) &&
-            (wish->name == NULL || tree_is(other, "name", wish->name)))
+            (wish->name == NULL || tree_is(other, "name", wish->name))) {
+            plan->database = json_incref(other);
             return keep_database(plan, other);
+        }
     }
     TREE_EACH (other, plan->cluster, "resources") {
         if (tree_is(other, "agent", wish->agent))
             setup_second_check(plan->result, wish->name, wish->parameters,
                                other);
     }
+    plan->database = json_pack("{sssO}", "agent", wish->agent, "parameters",
+                               wish->parameters);
+    plan->is_new = true;
     check_nodes(plan);
     const char *name = new_name(plan, wish->name, "db"),
                *group = plan_group(plan);
@@ -404,7 +431,7 @@ static const char *plan_database(const struct plan *plan)
     return clone;
 }
 
-/* ---- the address ---- */
+/* ---- the address and balancers ---- */
 
 /* Returns whether a node or a resource has it. */
 static bool check_address(const struct plan *plan, const char *ip,
@@ -427,10 +454,10 @@ static bool check_address(const struct plan *plan, const char *ip,
              ip);
     json_t *ids = setup_cib_values(plan->cib, path);
     const char *holder = json_string_value(json_array_get(ids, 0));
-    if (holder != NULL &&
-        tree_is(cluster_anchor(plan->cluster,
-                               cluster_resource(plan->cluster, holder)),
-                "top", database))
+    const json_t *address =
+        holder != NULL ? cluster_resource(plan->cluster, holder) : NULL;
+    if (tree_is(cluster_anchor(plan->cluster, address), "top", database) ||
+        tree_is(plan->result, "name", cluster_parameter(address, "follows")))
         tree_string(plan->result, "address", holder);
     else if (holder != NULL)
         findings_add(plan->result, SETUP_ADDRESS_TAKEN, ip, holder);
@@ -445,12 +472,24 @@ static void plan_address(const struct plan *plan, const char *database)
 
     if (ip[0] == '\0' || check_address(plan, ip, database))
         return;
-    const char *name = setup_cib_new_id(plan->cib, "%s-address",
-                                        tree_get_text(plan->result, "name"));
+    const char *followed = tree_get_text(plan->result, "name");
+    char usual[SETUP_CIB_ID_BYTES / 4];
+    snprintf(usual, sizeof usual, "%s-address", followed);
+    const char *name = plan->wish->fast
+                           ? new_name(plan, NULL, usual)
+                           : setup_cib_new_id(plan->cib, "%s", usual);
     json_t *step = add_resource(plan, name, "vip");
     tree_string(plan->result, "address", name);
     json_object_update(json_object_get(step, "values"), plan->wish->address);
     setup_server_ask_agent(plan->result, step, stores_data_here(plan));
+    if (plan->wish->fast) {
+        tree_string(json_object_get(step, "values"), "follows", followed);
+        tree_object(step, "clone_meta");
+        make_clone(plan, step, DATA_NODES);
+        return;
+    }
+    if (fast_is_set(plan->database))
+        findings_add(plan->result, SETUP_ADDRESS_PLACED, name, followed);
     place(plan, name, name, DATA_NODES);
     json_t *values =
         add_step(plan, "rsc_colocation",
@@ -461,6 +500,19 @@ static void plan_address(const struct plan *plan, const char *database)
     tree_text(values, "with-rsc-role", "Promoted");
     tree_text(values, "score", "INFINITY");
     add_order(plan, name, database, name);
+}
+
+static void plan_balancers(const struct plan *plan)
+{
+    const char *followed = tree_get_text(plan->result, "name");
+
+    TREE_EACH (balancer, plan->cluster, "resources") {
+        const char *name = tree_get_text(balancer, "name");
+        if (!fast_is_polling(balancer, plan->database))
+            continue;
+        tree_string(add_step(plan, "parameters", name), "follows", followed);
+        findings_add(plan->result, SETUP_BALANCER_RESTARTS, name, followed);
+    }
 }
 
 json_t *setup_plan(const struct setup_wish *wish, const json_t *cluster,
@@ -481,6 +533,16 @@ json_t *setup_plan(const struct setup_wish *wish, const json_t *cluster,
     setup_server_find_rivals(result, cib, wish->agent);
     plan_settings(&plan);
     plan_address(&plan, plan_database(&plan));
+    if (wish->fast)
+        plan_balancers(&plan);
+    setup_fast_check(
+        result, wish, cluster,
+        &(struct setup_fast){.database = plan.database,
+                             .is_new = plan.is_new,
+                             .runs_here = stores_data_here(&plan),
+                             .voters = count_nodes(&plan, VOTING_NODES),
+                             .servers = count_nodes(&plan, DATA_NODES)});
+    json_decref(plan.database);
     json_decref(plan.remotes);
     return plan.steps;
 }

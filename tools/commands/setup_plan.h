@@ -5,9 +5,10 @@
  *
  *      property, default    values for the cluster, and for all resources
  *      device               parameters for the fence device `id`
+ *      parameters           the same for one of hotwarm's resources
  *      alert, rsc_order, rsc_colocation, rsc_location     that element of the CIB, with the
  *                           values as its attributes
- *      resource             agent, meta, operations[]; clone and clone_meta if it is promotable
+ *      resource             agent, meta, operations[]; clone, clone_meta and promotable for a clone
  *
  * INVARIANTS (tests/cluster/setup)
  *   A step only adds: no value that is set gets another. After all steps, there is none left.
@@ -20,13 +21,15 @@
 
 #include "tools/commands/setup_cib.h"
 
-/* Checked already. No text has a quote or a backslash. */
+/* Checked already. No name or value has a quote or a backslash. */
 struct setup_wish {
     const char *agent;
     const char *name, *group; /* NULL: chosen here */
     json_t *parameters;       /* of the database */
     json_t *address; /* the parameters of ocf:hotwarm:vip; empty: none */
     json_t *roles;   /* "witness" or "without", by the node's name */
+    bool fast;
+    const char *command; /* as it was typed, for a shell; NULL: with --apply */
 };
 
 /* Returns a new list of steps. Sets "name", "group" and "address" of `result` to the resources'

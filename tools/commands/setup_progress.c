@@ -115,8 +115,8 @@ static void look_at_member(const struct watch *watch, const struct group *group,
              starts            ? "It is starting."
              : rule[0] != '\0' ? tree_get_text(member, "reason")
              : !serves         ? "It is ready."
-             : clone           ? "It takes writes."
-                               : "It is started.");
+             : cluster_promoted_max(group->resource) > 0 ? "It takes writes."
+                                                         : "It is started.");
         return;
     }
     /* Without the rule's advice: Pacemaker may yet recover by itself. */

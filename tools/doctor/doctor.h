@@ -27,6 +27,13 @@ void doctor_pacemaker(json_t *result, const json_t *cluster);
 void doctor_resource(json_t *result, const json_t *cluster,
                      const json_t *resource);
 
+/* What defeats a database's failover=fast, or a resource's `follows`. Part of doctor_resource. */
+void doctor_fast(json_t *result, const json_t *cluster, const json_t *resource);
+
+/* Only the database's addresses that constraints place, as if it had failover=fast. */
+void doctor_fast_addresses(json_t *result, const json_t *cluster,
+                           const json_t *database);
+
 /* The current state on each node: faults, voters, clocks, flushes, versions, memory. */
 void doctor_health(json_t *result, const struct group *group);
 

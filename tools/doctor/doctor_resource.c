@@ -218,6 +218,7 @@ static void check_address(const struct subject *at)
     const json_t *anchor = cluster_anchor(at->cluster, at->resource);
 
     if (cluster_promoted_max(anchor) > 0 &&
+        has_parameter(at->resource, "follows", "") &&
         !tree_is(anchor, "agent", "balancer"))
         need_order(at, anchor, "promote", "start");
     TREE_EACH (balancer, at->cluster, "resources") {
@@ -252,6 +253,7 @@ void doctor_resource(json_t *result, const json_t *cluster,
         check_address(&at);
     else
         check_with_group(&at);
+    doctor_fast(result, cluster, resource);
     if (has_parameter(resource, "on_possible_loss", "promote"))
         findings_add(result, DOCTOR_POSSIBLE_LOSS, at.name, at.name);
 }

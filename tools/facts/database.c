@@ -9,6 +9,7 @@
 #include "lib/result.h"
 #include "lib/tally.h"
 #include "tools/facts/diagnose.h"
+#include "tools/facts/fast.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/reports.h"
 
@@ -312,8 +313,8 @@ static void note_fallback(const struct view *view)
     const struct group *group = view->group;
     const char *why = reports_fallback(view->reply);
 
-    if (strcmp(cluster_parameter(group->resource, "failover"), "fast") == 0 &&
-        !group->indirect && !record_is_leased(&view->record) &&
+    if (fast_is_set(group->resource) && !group->indirect &&
+        !record_is_leased(&view->record) &&
         tree_get_flag(group->tree, "serving"))
         cluster_note(group->cluster,
                      "%s has no lease, so a failover waits for Pacemaker: %s.",

@@ -317,6 +317,59 @@ static void a_database_needs_a_voter_on_each_node(void **state)
         "expected-voters: pcs resource update g expected_voters=3;");
 }
 
+#define DATABASE(PARAMETERS)                                                   \
+    HOT CLONE("x", "pgsql", OF_G PAIR("agent_port", "5400") PARAMETERS,        \
+              PAIR("notify", "true"))
+#define FAST PAIR("failover", "fast")
+#define EVERYWHERE(TYPE, PARAMETERS)                                           \
+    "<clone id='v-clone'>" PLAIN("v", TYPE, PARAMETERS) "</clone>"
+#define WRITERS PAIR("check", "primary") PAIR("agent_port", "5400")
+#define PLACED(ID)                                                             \
+    "<rsc_colocation id='with' rsc='" ID                                       \
+    "' with-rsc='x-clone' with-rsc-role='Promoted' "                           \
+    "score='INFINITY'/><rsc_order id='after' first='x-clone' then='" ID "'/>"
+
+static void what_defeats_a_fast_failover_is_found(void **state)
+{
+    (void)state;
+    resources_give(DATABASE(FAST PAIR("rep_mode", "async")), ORDER,
+                   "never-fast: pcs resource update x failover=fenced;");
+    resources_give(DATABASE("") PLAIN("v", "vip", ""), ORDER PLACED("v"), "");
+    resources_give(DATABASE(FAST) PLAIN("v", "vip", ""), ORDER PLACED("v"),
+                   "not-following: pcs resource disable v --wait && pcs "
+                   "constraint delete with after && pcs resource clone v && "
+                   "pcs resource update v follows=x && pcs resource enable v;");
+    resources_give(DATABASE(FAST) PLAIN("v", "vip", ""),
+                   ORDER PLACED("v") "<rsc_colocation rsc='web' with-rsc='v'/>",
+                   "not-following: ;");
+    resources_give(DATABASE("") EVERYWHERE("balancer", WRITERS), ORDER, "");
+    resources_give(DATABASE(FAST) EVERYWHERE("balancer", WRITERS), ORDER,
+                   "not-following: pcs resource update v follows=x;");
+    resources_give(DATABASE(FAST)
+                       EVERYWHERE("balancer", WRITERS PAIR("follows", "x")),
+                   ORDER, "");
+}
+
+static void wrong_followers_are_found(void **state)
+{
+    (void)state;
+    resources_give(DATABASE(FAST) EVERYWHERE("vip", PAIR("follows", "x")),
+                   ORDER, "");
+    resources_give(DATABASE(FAST) EVERYWHERE("vip", PAIR("follows", "x")),
+                   ORDER PLACED("v-clone"),
+                   "not-following: pcs constraint delete with after;");
+    resources_give(DATABASE("") EVERYWHERE("vip", PAIR("follows", "x-clone")),
+                   ORDER,
+                   "follows-no-database: pcs resource update v follows=x;");
+    resources_give(
+        DATABASE("") EVERYWHERE("balancer", PAIR("follows", "g")), ORDER,
+        "follows-no-database: pcs resource update v follows=DATABASE;");
+    resources_give(
+        DATABASE("") PLAIN("v", "vip", PAIR("follows", "x")), ORDER,
+        "follows-no-clone: pcs resource disable v --wait && pcs resource clone "
+        "v && pcs resource cleanup v && pcs resource enable v;");
+}
+
 /* Two nodes. `wanted`: the rules about fencing, each with a blank after it. */
 static void fencing_gives(const char *properties, const char *devices,
                           const char *quorum, const char *wanted)
@@ -375,6 +428,8 @@ int main(void)
         cmocka_unit_test(wrong_settings_of_a_group_are_found),
         cmocka_unit_test(recipes_that_were_not_followed_are_found),
         cmocka_unit_test(a_database_needs_a_voter_on_each_node),
+        cmocka_unit_test(what_defeats_a_fast_failover_is_found),
+        cmocka_unit_test(wrong_followers_are_found),
         cmocka_unit_test(sbd_and_quorum_devices_are_understood),
         cmocka_unit_test(what_a_replica_reports_is_judged),
         cmocka_unit_test(an_env_file_with_two_readings_is_found),

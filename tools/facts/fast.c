@@ -1,0 +1,40 @@
+#include "tools/facts/fast.h"
+
+#include <string.h>
+
+#include "tools/facts/run.h"
+
+enum { FEWEST_VOTERS = 3 };
+
+bool fast_is_set(const json_t *database)
+{
+    return strcmp(cluster_parameter(database, "failover"), "fast") == 0;
+}
+
+const char *fast_obstacle(const json_t *database, const json_t *group,
+                          uint64_t voters, uint64_t servers)
+{
+    if (voters < FEWEST_VOTERS)
+        return "its replica group has fewer than three voters";
+    if (strcmp(cluster_parameter(group, "lanes"), "off") == 0)
+        return "its replica group has lanes=off";
+    if (!cluster_needs_members(database))
+        return "its replication is asynchronous";
+    return servers < 2 ? "it has no standby" : NULL;
+}
+
+bool fast_has_nftables(void)
+{
+    return run_tool((const char *[]){"nft", "--version", NULL}, RUN_ASK_MS,
+                    NULL) != RUN_MISSING;
+}
+
+bool fast_is_polling(const json_t *resource, const json_t *database)
+{
+    const char *port = cluster_parameter(database, "agent_port");
+
+    return tree_is(resource, "agent", "balancer") && port[0] != '\0' &&
+           strcmp(cluster_parameter(resource, "agent_port"), port) == 0 &&
+           strcmp(cluster_parameter(resource, "check"), "primary") == 0 &&
+           cluster_parameter(resource, "follows")[0] == '\0';
+}
