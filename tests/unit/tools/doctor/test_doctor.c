@@ -366,8 +366,8 @@ static void wrong_followers_are_found(void **state)
         "follows-no-database: pcs resource update v follows=DATABASE;");
     resources_give(
         DATABASE("") PLAIN("v", "vip", PAIR("follows", "x")), ORDER,
-        "follows-no-clone: pcs resource disable v --wait && pcs resource clone "
-        "v && pcs resource cleanup v && pcs resource enable v;");
+        "follows-no-clone: pcs resource disable v --wait && pcs resource "
+        "cleanup v && pcs resource clone v && pcs resource enable v;");
 }
 
 /* Two nodes. `wanted`: the rules about fencing, each with a blank after it. */
