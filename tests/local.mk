@@ -278,10 +278,13 @@ EXTRA_DIST += \
 	examples/orders/compare \
 	examples/orders/customers \
 	examples/orders/figures \
+	examples/orders/group_store.py \
 	examples/orders/orders.py \
 	examples/orders/run \
+	examples/orders/sql_store.py \
 	examples/orders/ways/hot \
 	examples/orders/ways/keepalived \
+	examples/orders/ways/mysql \
 	examples/orders/ways/pair \
 	examples/orders/ways/stock \
 	examples/orders/ways/warm \

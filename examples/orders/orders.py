@@ -1,30 +1,29 @@
-"""An order service that loses no order: Flask, and a hotwarm group on every node.
+"""An order service that loses no order: Flask, and a hotwarm group or MariaDB.
 
     POST /order       Idempotency-Key: KEY, and the order as JSON: takes it, once
     GET  /order/KEY   the order as it was taken
     GET  /health      200 where orders can be taken
+
+A store has:
+
+    keep(key, order)  keeps the order, unless the key has one; returns the one kept
+    find(key)         the order, or None
+    is_writable()
+    UNAVAILABLE       the exceptions after which the customer should try again
 """
 import json
 import os
 import time
 
-import redis
 from flask import Flask, abort, request
 
+if "ORDERS_DATABASE" in os.environ:
+    import sql_store as store
+else:
+    import group_store as store
+
+KEY_BYTES = 255
 app = Flask(__name__)
-group = redis.Redis(unix_socket_path=os.environ.get(
-    "HOTWARM_SOCKET", "/run/hotwarm/orders.sock"), decode_responses=True)
-
-
-def keep(key, order):
-    """Keeps the order, unless there is one of that key: then that one counts."""
-    while True:
-        try:
-            return group.set(key, order, nx=True, get=True) or order
-        except redis.ResponseError as error:
-            # Nobody can tell whether it was done: asked again, it is done once.
-            if not str(error).startswith("UNKNOWN"):
-                raise
 
 
 def answer(order, status=200):
@@ -35,23 +34,26 @@ def answer(order, status=200):
 def take():
     order = {"order": request.get_json(), "node": os.uname().nodename,
              "taken": time.time()}
-    key = request.headers.get("Idempotency-Key") or abort(400)
-    return answer(keep("order:" + key, json.dumps(order, separators=(",", ":"))),
-                  201)
+    key = request.headers.get("Idempotency-Key", "")
+    if not 0 < len(key.encode()) <= KEY_BYTES:
+        abort(400, f"Idempotency-Key must have 1 to {KEY_BYTES} bytes")
+    return answer(store.keep(key, json.dumps(order, separators=(",", ":"))), 201)
 
 
 @app.get("/order/<key>")
 def show(key):
-    return answer(group.get("order:" + key) or abort(404))
+    return answer(store.find(key) or abort(404))
 
 
 @app.get("/health")
 def health():
-    return answer('"ok"') if group.role()[0] == "master" else abort(503)
+    return answer('"ok"') if store.is_writable() else abort(503)
 
 
-@app.errorhandler(redis.ReadOnlyError)
-@app.errorhandler(redis.ConnectionError)
-def elsewhere(_):
-    """This node takes no orders now; another one does."""
+def unavailable(error):
+    app.logger.warning("the store is unavailable: %s", error)
     return answer('"try again"', 503)
+
+
+for kind in store.UNAVAILABLE:
+    app.register_error_handler(kind, unavailable)
