@@ -335,6 +335,8 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
     }
     if (ocf_is_probe(ocf))
         return program.promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
+    if (!program.promoted && fast_is_wanted(ocf))
+        fast_be_interruptible();
     action_begin(&action, ocf);
     halt_note_question(ocf);
     result = program.promoted
@@ -418,14 +420,46 @@ static int promote(struct ocf *ocf)
     return code;
 }
 
+/* The node that Pacemaker is about to promote; "" if there is none. */
+static void find_chosen(char node[NODES_NAME_BYTES])
+{
+    const char *nodes = getenv("OCF_RESKEY_CRM_meta_notify_promote_uname");
+
+    snprintf(node, NODES_NAME_BYTES, "%.*s",
+             nodes != NULL ? (int)strcspn(nodes, " ") : 0,
+             nodes != NULL ? nodes : "");
+}
+
+/* With failover=fast, `node` opens while this demotion is still ending. */
+static void begin_move(struct action *action, const char *node)
+{
+    struct failover *failover = &action->failover;
+
+    if (failover->driver->flush != NULL)
+        failover->driver->flush(failover->driver_context);
+    pooler_pause(action);
+    action_announce(action, "closed");
+    action_limit_progress(action, CHANGE_MS);
+    if (fast_is_wanted(action->ocf) && failover_drain(failover, node) &&
+        followers_tell(action->ocf, false))
+        failover_hand_over(failover, node);
+}
+
 /* FAILOVER_BUSY: it may still take writes. */
-static enum failover_result demote_primary(struct action *action)
+static enum failover_result demote_primary(struct action *action, bool runs)
 {
     enum failover_result result;
+    char node[NODES_NAME_BYTES];
+    bool moves;
 
-    action_announce(action, "closed");
+    find_chosen(node);
+    moves = runs && *node != '\0' && strcmp(node, action->self) != 0;
+    if (!moves)
+        action_announce(action, "closed");
     if (halt_hung(action))
         return FAILOVER_BUSY;
+    if (moves)
+        begin_move(action, node);
     action_limit_progress(action, CHANGE_MS);
     while ((result = failover_demote(&action->failover, false)) ==
                FAILOVER_BUSY &&
@@ -452,9 +486,7 @@ static int demote(struct ocf *ocf)
     if (program.state == PROGRAM_STOPPED)
         return program.answered ? OCF_SUCCESS : halt_unmanaged(ocf);
     action_begin(&action, ocf);
-    if (program.state == PROGRAM_RUNS)
-        pooler_pause(&action);
-    result = demote_primary(&action);
+    result = demote_primary(&action, program.state == PROGRAM_RUNS);
     events_note_demotion(
         &action, program.state == PROGRAM_RUNS ? result : FAILOVER_FAILED);
     /* It is isolated, which is what matters. The next monitor records its position. */
@@ -489,12 +521,10 @@ static void notify_stop(struct ocf *ocf, bool before)
 
 static void prepare_promotion(struct action *action)
 {
-    const char *nodes = getenv("OCF_RESKEY_CRM_meta_notify_promote_uname");
-    char node[NODES_NAME_BYTES] = "";
+    char node[NODES_NAME_BYTES];
     enum failover_result result;
 
-    if (nodes != NULL)
-        snprintf(node, sizeof node, "%.*s", (int)strcspn(nodes, " "), nodes);
+    find_chosen(node);
     if (strcmp(node, action->self) != 0)
         followers_tell(action->ocf, false);
     result = failover_prepare(&action->failover, node);

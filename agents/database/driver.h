@@ -101,6 +101,15 @@ struct driver {
      * again. */
     int (*demote)(void *context);
 
+    /* Before a planned demotion: does what shortens it, while clients are still served. It
+     * sets no reason. May be NULL. */
+    void (*flush)(void *context);
+
+    /* The first part of a primary's demotion, if the rest takes long. True: the server has
+     * stopped serving, the standby `node` has all its writes, and `take_over` has nothing to
+     * do. Either way, `demote` is called next. May be NULL. */
+    bool (*drain)(void *context, const char *node);
+
     /* Replicates from `node` and acknowledges its writes. Cancels a copy in progress. */
     int (*follow)(void *context, const char *node);
 

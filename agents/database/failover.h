@@ -18,14 +18,16 @@
  *      leased --- a standby gets the lease --> it is the successor, and all standbys close
  *         --- it opens ---> it is the primary, ahead --- failover_confirm ---> primary
  *
- *   Pacemaker's choice of another node ends that at any point, as an ordinary move.
+ *   Pacemaker's choice of another node ends that at any point, as an ordinary move. In a planned
+ *   move, the primary names its successor (failover_hand_over), which then needs no lease.
  *
  *   An action that is killed leaves a record and a server from which the next one continues.
  *
  * INVARIANTS (tests/database/model runs many of them at once, and ends them anywhere)
  *   A server is made writable only in the term that the record gave it.
  *   Every change of the record is a transition of state.h.
- *   A successor opens only while its predecessor's lease has ended. No write depends on that.
+ *   A successor opens only after its predecessor has stopped serving, or has lost its lease. No
+ *   write depends on that.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_FAILOVER_H
 #define HOTWARM_AGENTS_DATABASE_FAILOVER_H
@@ -134,6 +136,11 @@ enum failover_result failover_prepare(struct failover *failover,
                                       const char *node);
 enum failover_result failover_confirm(struct failover *failover);
 
+/* Before failover_demote, if Pacemaker is going to promote `node`. True: this primary has stopped
+ * serving. When it has also given up its addresses, failover_hand_over lets that node go ahead. */
+bool failover_drain(struct failover *failover, const char *node);
+void failover_hand_over(struct failover *failover, const char *node);
+
 /* What the resident process is to do about the lease, and the filter that enforces it. */
 enum failover_order {
     FAILOVER_KEEP = 0, /* as before */
@@ -155,8 +162,8 @@ struct failover_lease {
     /* It got the lease as a successor, and its server has not been stopped since. */
     bool has_role;
 
-    /* Gets the lease once more. */
-    bool (*take)(void *context);
+    /* Gets the lease once more if `needed`, and then the primary's role. */
+    bool (*take)(void *context, bool needed);
     /* Waits a moment for other nodes. False: the step has waited long enough. */
     bool (*pause)(void *context);
     void *context;

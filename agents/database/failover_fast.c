@@ -27,6 +27,61 @@ static bool is_candidate(const struct failover *failover,
            !marks_has(failover->policy.nofailover, node->name);
 }
 
+static bool is_ready(const struct failover *failover,
+                     const struct fitness_view *view, const char *name)
+{
+    const struct record *record = &view->record;
+    const struct record_node *node = record_get(record, name);
+
+    return is_candidate(failover, record, node) &&
+           view->health[node - record->nodes].fitness == HEALTH_READY;
+}
+
+static void name_successor(struct record *record, const char *node)
+{
+    record->ending = true;
+    record->ahead_term = record->term + 1;
+    snprintf(record->ahead, sizeof record->ahead, "%s", node);
+}
+
+/* --- a planned move --- */
+
+static bool may_hand_over(const struct failover *failover,
+                          const struct fitness_view *view, const char *node)
+{
+    return strcmp(view->record.primary, failover->self) == 0 &&
+           !view->record.ending && is_ready(failover, view, node);
+}
+
+bool failover_drain(struct failover *failover, const char *node)
+{
+    const struct driver *driver = failover->driver;
+    struct fitness_view view;
+
+    if (failover_read_view(failover, &view) != 0 ||
+        !may_hand_over(failover, &view, node))
+        return false;
+    return (driver->drain != NULL &&
+            driver->drain(failover->driver_context, node)) ||
+           failover_demote(failover, false) == FAILOVER_DONE;
+}
+
+/* Its health is not asked again: the standby may have noticed that its source is gone. */
+void failover_hand_over(struct failover *failover, const char *node)
+{
+    struct record old, record;
+
+    do {
+        if (failover_read_record(failover, &old) != 0 || old.ending ||
+            strcmp(old.primary, failover->self) != 0)
+            return;
+        record = old;
+        record.leased = 0;
+        name_successor(&record, node);
+    } while (failover_write_record(failover, STATE_ON_UPDATE, &old, &record) ==
+             EAGAIN);
+}
+
 /* --- Pacemaker's promotion --- */
 
 /* Removes the successor from the record, unless that is `kept`. Returns as a store does;
@@ -176,20 +231,16 @@ static int claim(struct failover *failover, const struct failover_lease *lease,
                  struct record *record)
 {
     struct fitness_view view;
-    const struct record_node *own;
     int rc;
 
     do {
         if (failover_read_view(failover, &view) != 0)
             return 1;
         *record = view.record;
-        own = record_get(record, failover->self);
         if (!may_succeed(failover, record, lease) ||
-            view.health[own - record->nodes].fitness != HEALTH_READY)
+            !is_ready(failover, &view, failover->self))
             return 0;
-        record->ending = true;
-        record->ahead_term = record->term + 1;
-        snprintf(record->ahead, sizeof record->ahead, "%s", failover->self);
+        name_successor(record, failover->self);
         rc = failover_write_record(failover, STATE_ON_UPDATE, &view.record,
                                    record);
     } while (rc == EAGAIN);
@@ -199,13 +250,14 @@ static int claim(struct failover *failover, const struct failover_lease *lease,
 /* The lease is taken again after the claim is in the record: the old primary may have had
  * it in between, but from now on it finds the claim before it admits clients. */
 static enum failover_result go_ahead(struct failover *failover,
-                                     const struct failover_lease *lease)
+                                     const struct failover_lease *lease,
+                                     bool needs_lease)
 {
     enum failover_result result;
     struct record record;
 
     failover->goes_ahead = true;
-    if (!lease->take(lease->context)) {
+    if (!lease->take(lease->context, needs_lease)) {
         failover->state = HEALTH_WAITING;
         snprintf(failover->why, sizeof failover->why,
                  "waiting for the old primary's lease to end");
@@ -248,7 +300,7 @@ static enum failover_result tend_server(struct failover *failover,
     }
     if (record.ending &&
         failover_successor(failover, &record) == FAILOVER_THIS_NODE)
-        return go_ahead(failover, lease);
+        return go_ahead(failover, lease, record_awaits_lease(&record));
     /* A monitor would first ask about the source, which may be silent. */
     if (record.ending &&
         is_standby(&record, record_get(&record, failover->self)))

@@ -72,6 +72,12 @@ bool record_is_leased(const struct record *record)
     return record->leased == record->term && has_open_primary(record);
 }
 
+bool record_awaits_lease(const struct record *record)
+{
+    return record->leased == record->term && record->ending &&
+           *record_successor(record) != '\0';
+}
+
 const char *record_successor(const struct record *record)
 {
     bool stands = record->ending
@@ -278,7 +284,7 @@ static void print_appendix(const struct record *record, struct buf *text)
 
     if (ahead || record_is_leased(record))
         buf_printf(text, "\n");
-    if (record_is_leased(record))
+    if (record_is_leased(record) || record_awaits_lease(record))
         buf_printf(text, "leased %" PRIu64 "\n", record->leased);
     if (ahead)
         buf_printf(text, "ahead %" PRIu64 " %s\n", record->ahead_term,

@@ -25,7 +25,8 @@
  *      unverified node1
  *      unsaved node2
  *      leased 4                    the primary of that term serves only under the lease
- *      ahead 5 node2               node2 takes over for that term, ahead of Pacemaker
+ *      ahead 5 node2               node2 takes over for that term, ahead of Pacemaker;
+ *                                  without `leased`, the primary has named it
  *
  *   Agents from before the appendix stop reading at the empty line, and drop the rest when
  *   they write (record_store.h restores it). Unknown lines in it are skipped.
@@ -113,6 +114,9 @@ bool record_is_final(const struct record *record,
 
 /* Whether the primary stops serving when its lease ends (fast/fast.h). */
 bool record_is_leased(const struct record *record);
+
+/* Whether a successor has to get the lease. It need not if the primary has named it. */
+bool record_awaits_lease(const struct record *record);
 
 /* The node that has taken over ahead of Pacemaker, or is about to; else "". */
 const char *record_successor(const struct record *record);

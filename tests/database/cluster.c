@@ -172,8 +172,10 @@ static enum failover_result act_on(enum job job, struct failover *failover)
         result = failover_demote(failover, false);
         return result == FAILOVER_DONE ? failover_monitor_standby(failover)
                                        : result;
-    case JOB_STOP:
     case JOB_DEMOTE:
+        residents_hand_over(current);
+        return failover_demote(failover, false);
+    case JOB_STOP:
         return failover_demote(failover, false);
     case JOB_NOTIFY:
         return failover_prepare(failover, cluster.chosen != NULL

@@ -76,12 +76,12 @@ bool residents_tend(struct node *node)
 
 /* --- a step --- */
 
-static bool take_again(void *context)
+static bool take_again(void *context, bool needed)
 {
     bool held;
 
     model_others();
-    held = take(context);
+    held = !needed || take(context);
     resident_of(context)->has_role |= held;
     model_others();
     return held;
@@ -137,6 +137,18 @@ void residents_obey(struct node *node)
     resident->verified = order == FAILOVER_HOLD && resident->held_at_step;
     if (order != FAILOVER_HOLD && order != FAILOVER_BARRED)
         resident->guarded = false;
+}
+
+/* Pacemaker may then choose another node. */
+void residents_hand_over(struct node *node)
+{
+    const char *next = servers[model_chance(servers_count)].name;
+
+    if (!cluster.fast || !failover_drain(&node->failover, next))
+        return;
+    model_say("%s hands over to %s", node->server->name, next);
+    resident_of(node)->has_role = false;
+    failover_hand_over(&node->failover, next);
 }
 
 /* --- the law --- */

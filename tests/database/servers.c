@@ -726,7 +726,16 @@ static int open_server(void *context, uint64_t term)
     return 0;
 }
 
+static bool drain(void *context, const char *node)
+{
+    const struct database_server *server = context;
+
+    return server->open && model_chance(2) == 0 && close_server(context) == 0 &&
+           has_all_of(&servers[servers_find(node)], server);
+}
+
 const struct driver servers_table = {.status = look,
+                                     .drain = drain,
                                      .demote = close_server,
                                      .follow = follow,
                                      .fetch = fetch,

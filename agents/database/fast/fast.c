@@ -88,6 +88,23 @@ bool fast_take_turn(const struct ocf *ocf)
            fast_lock(ocf, "flow.lock", budget_action_ms(ocf, BUDGET_QUICK));
 }
 
+static void give_turn(int signal)
+{
+    (void)signal;
+    _exit(OCF_SUCCESS);
+}
+
+/* Other holders of the lock ignore this signal. */
+void fast_be_interruptible(void)
+{
+    signal(SIGURG, give_turn);
+}
+
+void fast_interrupt(const struct ocf *ocf)
+{
+    signal_holder(ocf, "flow.lock", SIGURG);
+}
+
 void fast_insist(const struct ocf *ocf)
 {
     while (!fast_take_turn(ocf) && holder_of(ocf, "flow.lock") != 0 &&

@@ -30,7 +30,12 @@ bool fast_lock(const struct ocf *ocf, const char *name, uint64_t until_ms);
 /* Before an action that may be left out: waits for a step. False: it is still at work. */
 bool fast_take_turn(const struct ocf *ocf);
 
-/* Before any other one: kills a step that does not end in time. */
+/* For a standby's monitor, which may wait for a silent primary: from now on, fast_interrupt
+ * ends it at once, with success. */
+void fast_be_interruptible(void);
+void fast_interrupt(const struct ocf *ocf);
+
+/* Before any other action: kills a step that does not end in time. */
 void fast_insist(const struct ocf *ocf);
 
 /* After an action on a running server: passes the parameters on, and starts the resident

@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -14,6 +15,7 @@
 #include "agents/database/fast/fast.h"
 #include "agents/database/fast/simulation.h"
 #include "agents/database/outcome.h"
+#include "agents/database/state.h"
 #include "lib/lease_limits.h"
 
 enum {
@@ -25,6 +27,7 @@ enum {
     PAUSE_MS = 2,
     ANSWER_MS = 200,
     DOUBLINGS = 3,
+    ASSESS_NICE = 10,
     KEY_BYTES = 2 * RECORD_STORE_PATH_BYTES
 };
 
@@ -69,9 +72,8 @@ struct step_grant step_ask_lease(const struct ocf *ocf, struct ctl **ctl,
     return grant;
 }
 
-static bool take_lease(void *context)
+static bool take_lease(const struct step *step)
 {
-    struct step *step = context;
     struct ctl *ctl = NULL;
     uint64_t until_ms = ocf_now_ms() + LEASE_MAX_MS;
     struct step_grant grant;
@@ -81,14 +83,22 @@ static bool take_lease(void *context)
         ocf_now_ms() + grant.wait_ms < until_ms)
         poll(NULL, 0, (int)grant.wait_ms);
     ctl_close(ctl);
-    step->others_until_ms = ocf_now_ms() + OTHERS_MS;
-    if (grant.held) {
-        followers_tell(step->action.ocf, true);
-        ocf_log(step->action.ocf, LOG_WARNING,
-                "the primary's lease has ended: taking over ahead of "
-                "Pacemaker");
-    }
     return grant.held;
+}
+
+static bool take_role(void *context, bool needs_lease)
+{
+    struct step *step = context;
+
+    if (needs_lease && !take_lease(step))
+        return false;
+    step->others_until_ms = ocf_now_ms() + OTHERS_MS;
+    followers_tell(step->action.ocf, true);
+    ocf_log(step->action.ocf, needs_lease ? LOG_WARNING : LOG_NOTICE,
+            "%s: taking over ahead of Pacemaker",
+            needs_lease ? "the primary's lease has ended"
+                        : "the primary has handed over");
+    return true;
 }
 
 static bool pause_for_others(void *context)
@@ -210,7 +220,7 @@ static void begin(struct step *step, struct ocf *ocf)
         .backed = (step->facts & STEP_BACKED) != 0,
         .guarded = (step->facts & STEP_GUARDED) != 0,
         .taken = (step->facts & STEP_TAKEN) != 0,
-        .take = take_lease,
+        .take = take_role,
         .pause = pause_for_others,
         .context = step};
 }
@@ -279,6 +289,32 @@ static void run_with_turn(struct step *step, struct record *record)
     }
 }
 
+/* Whether clients wait for this node to take over, to close, or to follow a successor. */
+static bool is_awaited(const struct step *step, const struct record *record)
+{
+    enum state own = state_of(record, record_get(record, step->action.self));
+
+    return step->lease.taken ||
+           (*record_successor(record) != '\0' &&
+            own == (record->ending ? STATE_STANDBY : STATE_DETACHED));
+}
+
+static bool take_turn(const struct step *step, const struct record *record)
+{
+    const struct ocf *ocf = step->action.ocf;
+    uint64_t until_ms =
+        ocf_now_ms() + (step->lease.taken ? RECORD_MS : TURN_MS);
+
+    while (!fast_lock(ocf, "flow.lock", 0)) {
+        if (ocf_now_ms() >= until_ms)
+            return false;
+        if (is_awaited(step, record))
+            fast_interrupt(ocf);
+        poll(NULL, 0, PAUSE_MS);
+    }
+    return true;
+}
+
 int step_run(struct ocf *ocf)
 {
     struct step step = {.facts = 0};
@@ -291,8 +327,7 @@ int step_run(struct ocf *ocf)
         (step.order.order == FAILOVER_BARRED ||
          (step.order.order == FAILOVER_HOLD && record_is_leased(&record))))
         say(&step.order, sizeof step.order);
-    if (fast_lock(ocf, "flow.lock",
-                  ocf_now_ms() + (step.lease.taken ? RECORD_MS : TURN_MS))) {
+    if (take_turn(&step, &record)) {
         run_with_turn(&step, &record);
     } else {
         step.order.order = FAILOVER_KEEP;
@@ -310,6 +345,8 @@ int step_assess(struct ocf *ocf)
     struct action action;
 
     alarm((unsigned)((ocf_deadline_ms(ocf) - ocf_now_ms()) / 1000) + 1);
+    /* A move changes the configuration, and needs the processors itself. */
+    setpriority(PRIO_PROCESS, 0, ASSESS_NICE);
     action_begin(&action, ocf);
     action.store.deadline_ms = ocf_now_ms() + OTHERS_MS;
     record_store_group.read(&action.store, &record);

@@ -19,6 +19,7 @@
 #include "agents/database/pgsql/receiver.h"
 #include "agents/database/pgsql/script.h"
 #include "agents/database/pgsql/session.h"
+#include "agents/database/pgsql/shutdown.h"
 #include "agents/database/pgsql/slot_copies.h"
 #include "agents/database/pgsql/slots.h"
 #include "agents/database/pgsql/start.h"
@@ -27,9 +28,6 @@
 #include "agents/database/pgsql/unready.h"
 
 enum { PAUSE_MS = 5, READERS_MS = 2000, RESTORE_MS = 3000, LEAST_MS = 5000 };
-
-/* How long the archive may delay a demotion or a promotion. */
-#define ARCHIVE_S "3"
 
 static int status(void *context, struct driver_status *result)
 {
@@ -50,16 +48,6 @@ static int status(void *context, struct driver_status *result)
 }
 
 /* --- demoting --- */
-
-/* Shortens the shutdown checkpoint, during which clients would wait. */
-static void checkpoint(struct pgsql_session *session)
-{
-    if (!pgsql_conn_send(session->conn, "CHECKPOINT"))
-        return;
-    while (!pgsql_conn_is_done(session->conn) &&
-           !budget_is_spent(session->database, BUDGET_QUICK))
-        poll(NULL, 0, PAUSE_MS);
-}
 
 /* How often a process has gone to sleep. */
 static uint64_t count_sleeps(int pid)
@@ -207,31 +195,27 @@ static int demote_by_restart(struct pgsql_session *session, int rc)
                : rc;
 }
 
-/* A fast shutdown disconnects a client that waits for a standby, with only a warning.
- * Cancelling the wait would report the commit as successful. */
 static int stop_writes(struct pgsql_session *session)
 {
-    int rc = pgsql_session_attach(session);
-    bool archives;
+    int rc;
 
+    if (session->drained) {
+        session->drained = false;
+        return pgsql_session_restart(session);
+    }
+    rc = pgsql_session_attach(session);
     if (rc == EBUSY || (rc == 0 && session->unready))
         return demote_by_restart(session, rc);
     if (rc != 0)
         return rc;
     if (!pgsql_conn_query(session->conn,
-                          "SELECT pg_is_in_recovery()::int AS standby, "
-                          "current_setting('archive_mode') AS archives")) {
+                          "SELECT pg_is_in_recovery()::int AS standby")) {
         rc = pgsql_session_query_failed(session);
         return rc == EBUSY ? demote_by_restart(session, rc) : rc;
     }
     if (pgsql_conn_number(session->conn, "standby") == 1)
         return 0;
-    archives = strcmp(pgsql_conn_text(session->conn, "archives"), "off") != 0;
-    pgsql_status_note_stray(session);
-    checkpoint(session);
-    if (archives)
-        PGSQL_SCRIPT(session->ocf, &session->paths, "hurry", session->paths.bin,
-                     session->paths.data, ARCHIVE_S);
+    pgsql_shutdown_prepare(session);
     return pgsql_session_restart(session);
 }
 
@@ -532,7 +516,7 @@ static int record_term(struct pgsql_session *session, uint64_t term)
         PGSQL_SCRIPT(session->ocf, &session->paths, "reserve",
                      session->paths.data, pgsql_conn_text(conn, "timeline"),
                      ocf_text(session->ocf, PGSQL_RESTORE),
-                     ARCHIVE_S) != OCF_SUCCESS)
+                     PGSQL_SCRIPT_ARCHIVE_S) != OCF_SUCCESS)
         return 1;
     return pgsql_start_mark_primary(session->ocf, &session->paths) !=
            OCF_SUCCESS;
@@ -626,6 +610,8 @@ static int promote(void *context, uint64_t term)
 const struct driver pgsql_driver = {.status = status,
                                     .describe = pgsql_describe,
                                     .demote = demote,
+                                    .flush = pgsql_shutdown_flush,
+                                    .drain = pgsql_shutdown_drain,
                                     .follow = follow,
                                     .fetch = fetch,
                                     .rebuild = rebuild,

@@ -157,6 +157,11 @@ void pgsql_libpq_close(struct pgsql_libpq *conn)
     free(conn);
 }
 
+void pgsql_libpq_set_deadline(struct pgsql_libpq *conn, uint64_t deadline_ms)
+{
+    conn->deadline_ms = deadline_ms;
+}
+
 /* NULL after the last result, and at the deadline. */
 static PGresult *next_result(struct pgsql_libpq *conn)
 {

@@ -19,6 +19,8 @@ struct pgsql_libpq *pgsql_libpq_open(const char *conninfo,
                                      char why[PGSQL_CONN_WHY_BYTES]);
 void pgsql_libpq_close(struct pgsql_libpq *conn); /* NULL is allowed */
 
+void pgsql_libpq_set_deadline(struct pgsql_libpq *conn, uint64_t deadline_ms);
+
 /* Runs a command and returns its first value, valid until the next command; NULL on failure. */
 const char *pgsql_libpq_value(struct pgsql_libpq *conn, const char *command);
 

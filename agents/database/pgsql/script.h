@@ -11,4 +11,7 @@ int pgsql_script_run(const struct ocf *ocf, const struct pgsql_paths *paths,
 #define PGSQL_SCRIPT(ocf, paths, ...)                                          \
     pgsql_script_run(ocf, paths, (const char *const[]){__VA_ARGS__, NULL})
 
+/* How long the archive may delay a demotion or a promotion. */
+#define PGSQL_SCRIPT_ARCHIVE_S "3"
+
 #endif

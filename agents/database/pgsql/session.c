@@ -293,12 +293,28 @@ int pgsql_session_restart(struct pgsql_session *session)
 
 /* --- settings --- */
 
+/* ALTER SYSTEM flushes several times, for which clients would wait in a failover. */
+static bool is_written(struct pgsql_conn *conn, const char *name,
+                       const char *quoted)
+{
+    return pgsql_conn_query(
+               conn,
+               "SELECT (setting = %s AND sourcefile LIKE "
+               "'%%/" PGSQL_PATHS_AUTO_CONF "')::int AS same FROM "
+               "pg_show_all_file_settings() WHERE lower(name) = '%s' ORDER BY "
+               "seqno DESC LIMIT 1",
+               quoted, name) &&
+           pgsql_conn_number(conn, "same") == 1;
+}
+
 bool pgsql_session_set(struct pgsql_session *session, const char *name,
                        const char *value)
 {
     char *quoted = mem_calloc(2 * strlen(value) + 4, 1);
-    bool good = pgsql_conn_query(session->conn, "ALTER SYSTEM SET %s = %s",
-                                 name, pgsql_conn_quote(value, quoted));
+    bool good =
+        is_written(session->conn, name, pgsql_conn_quote(value, quoted)) ||
+        pgsql_conn_query(session->conn, "ALTER SYSTEM SET %s = %s", name,
+                         quoted);
 
     free(quoted);
     return good;

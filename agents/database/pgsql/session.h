@@ -33,6 +33,8 @@ struct pgsql_session {
     bool may_rewind; /* driver.allow_rewind */
     bool waited;     /* this action has already waited without success */
     bool has_slots;  /* it has fetched all that the previous primary had */
+    bool flushed;    /* driver.flush */
+    bool drained;    /* driver.drain has shut the server down */
     struct pgsql_conn *conn;
 };
 
@@ -82,8 +84,8 @@ int pgsql_session_query_failed(const struct pgsql_session *session);
 uint64_t pgsql_session_patience(const struct pgsql_session *session,
                                 uint64_t least_ms);
 
-/* ALTER SYSTEM SET. It takes effect with pgsql_session_reload, which returns when the
- * postmaster and this backend have read the configuration. */
+/* ALTER SYSTEM SET, unless that would change nothing. It takes effect with pgsql_session_reload,
+ * which returns when the postmaster and this backend have read the configuration. */
 bool pgsql_session_set(struct pgsql_session *session, const char *name,
                        const char *value);
 bool pgsql_session_reload(struct pgsql_session *session);

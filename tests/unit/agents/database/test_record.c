@@ -119,6 +119,25 @@ static void appendix(void **state)
     assert_int_equal(record_parse(given, &record), RESULT_MALFORMED);
 }
 
+/* The old primary's report must not look like a handover. */
+static void a_claim_keeps_its_lease(void **state)
+{
+    static const char claimed[] =
+        "format 1\nterm 4\nprimary a\nacks 1\nbase 3:9\ncomplete 0\nending 1\n"
+        "node a 4 closed 4:12\nnode b 4 member 4:12\n\nleased 4\nahead 5 b\n";
+    static char text[RECORD_TEXT_BYTES];
+    static struct record record;
+
+    (void)state;
+    assert_int_equal(record_parse(claimed, &record), 0);
+    assert_true(record_awaits_lease(&record));
+    record_print(&record, text);
+    assert_string_equal(text, claimed);
+    record.leased = 0;
+    assert_false(record_awaits_lease(&record));
+    assert_string_equal(record_successor(&record), "b");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -126,6 +145,7 @@ int main(void)
         cmocka_unit_test(refused),
         cmocka_unit_test(nodes),
         cmocka_unit_test(appendix),
+        cmocka_unit_test(a_claim_keeps_its_lease),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,115 @@
+#include "agents/database/pgsql/shutdown.h"
+
+#include <inttypes.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agents/database/pgsql/script.h"
+#include "agents/database/pgsql/slot_copies.h"
+#include "agents/database/pgsql/status.h"
+
+enum { PAUSE_MS = 2, STANDBY_MS = 1000 };
+
+/* The beginning of pg_control, which is the same in every version. */
+struct control {
+    uint64_t system;
+    uint32_t version, catalog, state;
+    int64_t time;
+    uint64_t checkpoint;
+};
+
+enum { SHUT_DOWN = 1 };
+
+/* Shortens the shutdown checkpoint, during which clients would wait. */
+static void checkpoint(struct pgsql_session *session)
+{
+    if (session->flushed || !pgsql_conn_send(session->conn, "CHECKPOINT"))
+        return;
+    session->flushed = true;
+    while (!pgsql_conn_is_done(session->conn)) {
+        if (budget_is_spent(session->database, BUDGET_QUICK)) {
+            pgsql_session_disconnect(session);
+            return;
+        }
+        poll(NULL, 0, PAUSE_MS);
+    }
+}
+
+static bool is_true(struct pgsql_session *session, const char *condition)
+{
+    return pgsql_conn_query(session->conn, "SELECT (%s)::int AS holds",
+                            condition) &&
+           pgsql_conn_number(session->conn, "holds") == 1;
+}
+
+static bool is_primary(struct pgsql_session *session)
+{
+    return pgsql_session_attach(session) == 0 && !session->unready &&
+           is_true(session, "NOT pg_is_in_recovery()");
+}
+
+void pgsql_shutdown_prepare(struct pgsql_session *session)
+{
+    bool archives =
+        is_true(session, "current_setting('archive_mode') <> 'off'");
+
+    pgsql_status_note_stray(session);
+    checkpoint(session);
+    if (archives)
+        PGSQL_SCRIPT(session->ocf, &session->paths, "hurry", session->paths.bin,
+                     session->paths.data, PGSQL_SCRIPT_ARCHIVE_S);
+}
+
+void pgsql_shutdown_flush(void *context)
+{
+    if (is_primary(context))
+        checkpoint(context);
+}
+
+/* The shutdown checkpoint follows every commit. */
+static bool has_shutdown_checkpoint(const struct pgsql_session *session,
+                                    struct pgsql_libpq *standby)
+{
+    char bytes[sizeof(struct control) + 1] = "", sql[128];
+    struct control control;
+    const char *answer;
+
+    smallfile_read(&session->paths.dir, "global/pg_control", bytes,
+                   sizeof bytes);
+    memcpy(&control, bytes, sizeof control);
+    snprintf(sql, sizeof sql,
+             "SELECT pg_is_in_recovery() AND pg_last_wal_receive_lsn() - '0/0' "
+             "> %" PRIu64,
+             control.checkpoint);
+    return control.state == SHUT_DOWN &&
+           (answer = pgsql_libpq_value(standby, sql)) != NULL &&
+           strcmp(answer, "t") == 0;
+}
+
+bool pgsql_shutdown_drain(void *context, const char *node)
+{
+    struct pgsql_session *session = context;
+    char why[PGSQL_CONN_WHY_BYTES];
+    struct pgsql_libpq *standby;
+    bool done;
+
+    /* Slots are copied from the old primary when it runs again. */
+    if (!is_primary(session) ||
+        !is_true(session, "NOT EXISTS (SELECT FROM pg_replication_slots WHERE "
+                          "NOT temporary AND NOT " PGSQL_SLOT_OF_AGENT ")"))
+        return false;
+    standby = pgsql_session_connect_to(
+        session, node, "database",
+        budget_within_ms(session->database, BUDGET_WAIT, STANDBY_MS), why);
+    if (standby == NULL)
+        return false;
+    pgsql_shutdown_prepare(session);
+    session->drained = true;
+    done = pgsql_session_shut_down(session) == OCF_SUCCESS;
+    pgsql_libpq_set_deadline(
+        standby, budget_within_ms(session->database, BUDGET_WAIT, STANDBY_MS));
+    done = done && has_shutdown_checkpoint(session, standby);
+    pgsql_libpq_close(standby);
+    return done;
+}

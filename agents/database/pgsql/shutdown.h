@@ -1,0 +1,19 @@
+/* shutdown: how a primary stops taking writes.
+ *
+ * WHAT
+ *   By a fast shutdown, which disconnects a client that waits for a standby with only a warning.
+ *   Cancelling the wait would report the commit as successful.
+ */
+#ifndef HOTWARM_AGENTS_DATABASE_PGSQL_SHUTDOWN_H
+#define HOTWARM_AGENTS_DATABASE_PGSQL_SHUTDOWN_H
+
+#include "agents/database/pgsql/session.h"
+
+/* On a connected primary, before pgsql_session_shut_down. */
+void pgsql_shutdown_prepare(struct pgsql_session *session);
+
+/* Of driver.h. */
+void pgsql_shutdown_flush(void *context);
+bool pgsql_shutdown_drain(void *context, const char *node);
+
+#endif
