@@ -144,6 +144,15 @@ static int stop_replication(struct mysql_session *session)
     return 0;
 }
 
+/* Until when commits may wait for a standby. The resident process demotes only a primary that
+ * is being replaced, whose standbys may have left, and Pacemaker's actions wait for it. */
+static uint64_t patience_ms(const struct mysql_session *session)
+{
+    return strcmp(ocf_action_name(session->ocf), "step") == 0
+               ? 0
+               : budget_end_ms(session->database, BUDGET_QUICK);
+}
+
 static int demote(void *context)
 {
     struct mysql_session *session = context;
@@ -161,7 +170,7 @@ static int demote(void *context)
         mysql_errant_is_promoted(session->ocf, session->conn))
         mysql_events_update(session->database, session->conn);
     if (!mysql_read_only_set(session->database, session->conn,
-                             budget_end_ms(session->database, BUDGET_QUICK)) ||
+                             patience_ms(session)) ||
         !mysql_dialect_exec(session->conn, session->dialect->set_online))
         return mysql_session_fail(session, "cannot make the server read-only");
     /* Any node may now have to fetch writes from this one. */
