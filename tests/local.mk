@@ -212,6 +212,7 @@ cluster_files = \
 	tests/cluster/lib/packages-database \
 	tests/cluster/lib/procedure \
 	tests/cluster/lib/scenarios \
+	tests/cluster/lib/service \
 	tests/cluster/lib/tool \
 	tests/cluster/lib/turns \
 	tests/cluster/mariadb-rejoin \
@@ -261,6 +262,9 @@ EXTRA_DIST += \
 	tests/bench/balancer \
 	tests/bench/clients.c \
 	tests/bench/contenders/hotwarm \
+	tests/bench/contenders/patroni \
+	tests/bench/contenders/pg_auto_failover \
+	tests/bench/contenders/sentinel \
 	tests/bench/databases \
 	tests/bench/failover \
 	tests/bench/gap \
