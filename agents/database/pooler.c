@@ -127,17 +127,13 @@ static pid_t start(const struct ocf *ocf, bool resumes, size_t number,
     return pid;
 }
 
-static bool is_planned_move(struct action *action, uint64_t until_ms)
+static bool is_serving(struct action *action)
 {
-    const char *next = getenv("OCF_RESKEY_CRM_meta_notify_promote_uname");
     struct record record;
 
-    return next != NULL && next[strspn(next, " ")] != '\0' &&
-           !marks_has(next, action->self) &&
-           record_store_group.read(&action->store, &record) == 0 &&
+    return record_store_group.read(&action->store, &record) == 0 &&
            strcmp(record.primary, action->self) == 0 && !record.ending &&
-           !record_is_final(&record, record_get(&record, action->self)) &&
-           action->kind->answers(action->failover.driver_context, until_ms);
+           !record_is_final(&record, record_get(&record, action->self));
 }
 
 void pooler_pause(struct action *action)
@@ -145,15 +141,14 @@ void pooler_pause(struct action *action)
     const struct ocf *ocf = action->ocf;
     const struct database_kind *kind = action->kind;
     uint64_t ms = (uint64_t)ocf_number(ocf, kind->pooler_timeout_param);
-    uint64_t until_ms = budget_within_ms(&action->database, BUDGET_QUICK, ms);
+    uint64_t until_ms;
     const char *poolers[DATABASE_POOLERS_BYTES];
     char text[DATABASE_POOLERS_BYTES];
     pid_t pids[DATABASE_POOLERS_BYTES];
     size_t count = list_poolers(ocf, text, poolers);
 
     if (!ocf_given(ocf, kind->pause_param) ||
-        !ocf_given(ocf, kind->resume_param) ||
-        !is_planned_move(action, until_ms))
+        !ocf_given(ocf, kind->resume_param) || !is_serving(action))
         return;
     for (size_t i = 0; i < count; i++)
         pids[i] = start(ocf, false, i, poolers[i]);

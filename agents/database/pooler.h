@@ -20,8 +20,8 @@
 
 #include "agents/database/action.h"
 
-/* Before a demotion. Does nothing unless this server is a working primary, and Pacemaker is
- * about to promote another node. Waits for about pooler_timeout at most. */
+/* Before a planned move. Does nothing unless this server is still the record's primary. Waits
+ * for about pooler_timeout at most. */
 void pooler_pause(struct action *action);
 
 /* On a primary that serves: resumes all poolers if it has opened just now, else those that
