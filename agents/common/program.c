@@ -378,6 +378,7 @@ int program_end(const struct ocf *ocf)
 {
     char line[64];
 
+    signal(PROGRAM_INTERRUPT, SIG_DFL);
     snprintf(line, sizeof line, "end %" PRIu64 "\n", left_ms(ocf));
     return tell(ocf, line);
 }

@@ -67,6 +67,7 @@
 #ifndef HOTWARM_AGENTS_PROGRAM_H
 #define HOTWARM_AGENTS_PROGRAM_H
 
+#include <signal.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -172,5 +173,9 @@ bool program_serves(const struct ocf *ocf, unsigned port, const char *word,
 /* A command, run by /bin/sh as the program's user, in its directory, with its
  * environment. OCF_ERR_GENERIC when it fails. */
 int program_run(const struct ocf *ocf, const char *command);
+
+/* Ignored by default. An action may let it end the action; program_end revokes that, because the
+ * program has to be started again. */
+#define PROGRAM_INTERRUPT SIGURG
 
 #endif

@@ -32,6 +32,8 @@ enum {
     CHANGE_MS = 10000,
     /* How long an action waits for replication that it has started. */
     CONNECT_MS = 1000,
+    /* A primary that takes longer to answer is demoted as if it had failed. */
+    ANSWER_MS = 3000,
     PAUSE_MS = 50
 };
 
@@ -430,19 +432,27 @@ static void find_chosen(char node[NODES_NAME_BYTES])
              nodes != NULL ? nodes : "");
 }
 
-/* With failover=fast, `node` opens while this demotion is still ending. */
-static void begin_move(struct action *action, const char *node)
+static bool is_starting(const char *node)
+{
+    return marks_has(getenv("OCF_RESKEY_CRM_meta_notify_start_uname"), node);
+}
+
+/* With failover=fast, `node` opens while this demotion is still ending. True: it is complete. */
+static bool begin_move(struct action *action, const char *node)
 {
     struct failover *failover = &action->failover;
+    bool demoted = false;
 
     if (failover->driver->flush != NULL)
         failover->driver->flush(failover->driver_context);
     pooler_pause(action);
     action_announce(action, "closed");
     action_limit_progress(action, CHANGE_MS);
-    if (fast_is_wanted(action->ocf) && failover_drain(failover, node) &&
+    if (fast_is_wanted(action->ocf) && !is_starting(node) &&
+        failover_drain(failover, node, &demoted) &&
         followers_tell(action->ocf, false))
         failover_hand_over(failover, node);
+    return demoted;
 }
 
 /* FAILOVER_BUSY: it may still take writes. */
@@ -450,16 +460,18 @@ static enum failover_result demote_primary(struct action *action, bool runs)
 {
     enum failover_result result;
     char node[NODES_NAME_BYTES];
-    bool moves;
 
     find_chosen(node);
-    moves = runs && *node != '\0' && strcmp(node, action->self) != 0;
-    if (!moves)
+    if (runs && *node != '\0' && strcmp(node, action->self) != 0 &&
+        action->kind->answers(action->failover.driver_context,
+                              ocf_now_ms() + ANSWER_MS)) {
+        if (begin_move(action, node))
+            return FAILOVER_DONE;
+    } else {
         action_announce(action, "closed");
-    if (halt_hung(action))
-        return FAILOVER_BUSY;
-    if (moves)
-        begin_move(action, node);
+        if (halt_hung(action))
+            return FAILOVER_BUSY;
+    }
     action_limit_progress(action, CHANGE_MS);
     while ((result = failover_demote(&action->failover, false)) ==
                FAILOVER_BUSY &&

@@ -136,9 +136,10 @@ enum failover_result failover_prepare(struct failover *failover,
                                       const char *node);
 enum failover_result failover_confirm(struct failover *failover);
 
-/* Before failover_demote, if Pacemaker is going to promote `node`. True: this primary has stopped
- * serving. When it has also given up its addresses, failover_hand_over lets that node go ahead. */
-bool failover_drain(struct failover *failover, const char *node);
+/* Begins a demotion, if Pacemaker is going to promote `node`. True: this primary has stopped
+ * serving. When it has also given up its addresses, failover_hand_over lets that node go ahead.
+ * Then call failover_demote, unless *demoted: it would disturb a successor that fetches. */
+bool failover_drain(struct failover *failover, const char *node, bool *demoted);
 void failover_hand_over(struct failover *failover, const char *node);
 
 /* What the resident process is to do about the lease, and the filter that enforces it. */

@@ -53,17 +53,19 @@ static bool may_hand_over(const struct failover *failover,
            !view->record.ending && is_ready(failover, view, node);
 }
 
-bool failover_drain(struct failover *failover, const char *node)
+bool failover_drain(struct failover *failover, const char *node, bool *demoted)
 {
     const struct driver *driver = failover->driver;
     struct fitness_view view;
 
+    *demoted = false;
     if (failover_read_view(failover, &view) != 0 ||
         !may_hand_over(failover, &view, node))
         return false;
-    return (driver->drain != NULL &&
-            driver->drain(failover->driver_context, node)) ||
-           failover_demote(failover, false) == FAILOVER_DONE;
+    if (driver->drain != NULL && driver->drain(failover->driver_context, node))
+        return true;
+    *demoted = failover_demote(failover, false) == FAILOVER_DONE;
+    return *demoted;
 }
 
 /* Its health is not asked again: the standby may have noticed that its source is gone. */

@@ -52,13 +52,32 @@ static enum failover_result strengthen_sync(struct failover *failover,
         failover_write_record(failover, STATE_ON_MEMBERS, record, &next));
 }
 
+/* A successor's standbys follow it by themselves, so they may do that after its next step. */
+static unsigned count_joining(struct failover *failover,
+                              const struct record *record)
+{
+    unsigned count = 0;
+
+    if (!failover->is_step && *record_successor(record) == '\0')
+        return 0;
+    for (size_t i = 0; i < record->count; i++) {
+        const struct record_node *node = &record->nodes[i];
+
+        count += node->member && node->final && node->term < record->term &&
+                 members_is_awaited(&failover->policy, node->name) &&
+                 failover->is_online(failover->online_context, node->name);
+    }
+    return count;
+}
+
 /* How many members will acknowledge a write. The server notices a power cut late, so the
  * cluster's membership counts. A standby that restarts has FAILOVER_PATIENCE_MS. */
 static unsigned count_ackers(struct failover *failover,
                              const struct record *record,
                              const struct driver_status *status)
 {
-    unsigned online = failover_count_awaited(failover, record);
+    unsigned online = failover_count_awaited(failover, record) +
+                      count_joining(failover, record);
 
     return status->waits_ms >= FAILOVER_PATIENCE_MS && status->ackers < online
                ? status->ackers

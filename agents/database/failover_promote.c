@@ -5,6 +5,13 @@
 
 #include "agents/database/failover_steps.h"
 
+/* A planned move must not cost what Pacemaker's promotion would keep. So it waits for that. */
+static bool was_handed_over(const struct failover *failover,
+                            const struct record *record)
+{
+    return failover->goes_ahead && !record_awaits_lease(record);
+}
+
 /* After a failure, the next decision chooses another source. */
 static enum failover_result fetch(struct failover *failover,
                                   const struct record *record,
@@ -18,6 +25,8 @@ static enum failover_result fetch(struct failover *failover,
         return failover_wait_for(failover, decision);
     if (rc == EBUSY)
         return failover_driver_result(failover, rc);
+    if (rc != 0 && was_handed_over(failover, record))
+        return failover_wait_for(failover, decision);
     if (rc == ENODATA)
         failover->policy.forgot[node - record->nodes] = true;
     else if (rc != 0)
@@ -89,6 +98,12 @@ enum failover_result failover_promote_reported(struct failover *failover)
                          &decision);
         switch (decision.verdict) {
         case VERDICT_GO:
+            if (was_handed_over(failover, &view.record) &&
+                decision.next.acks < view.record.acks) {
+                snprintf(failover->why, sizeof failover->why,
+                         "waiting for standbys that acknowledge writes");
+                return FAILOVER_WAITS;
+            }
             result = take_over(failover, &view);
             if (result != FAILOVER_DONE)
                 return result;

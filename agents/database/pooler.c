@@ -152,7 +152,7 @@ void pooler_pause(struct action *action)
         return;
     for (size_t i = 0; i < count; i++)
         pids[i] = start(ocf, false, i, poolers[i]);
-    until_ms = budget_within_ms(&action->database, BUDGET_QUICK, ms + GRACE_MS);
+    until_ms = budget_within_ms(&action->database, BUDGET_STOP, ms + GRACE_MS);
     for (size_t i = 0; i < count; i++) {
         int status = -1;
 

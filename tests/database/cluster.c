@@ -117,6 +117,9 @@ static int write_facts(void *context, const struct record *old,
         return EAGAIN;
     if (node->failover.goes_ahead && record->term > old->term)
         residents_note_overtaken(old->term);
+    if (node->failover.goes_ahead && record->term > old->term &&
+        !record_awaits_lease(old) && record->acks < old->acks)
+        servers_broken = "a handover has weakened synchronous replication";
     record_print(record, is);
     if (record_parse(is, &cluster.record) != 0)
         servers_broken = "a record cannot be read back";
@@ -173,8 +176,8 @@ static enum failover_result act_on(enum job job, struct failover *failover)
         return result == FAILOVER_DONE ? failover_monitor_standby(failover)
                                        : result;
     case JOB_DEMOTE:
-        residents_hand_over(current);
-        return failover_demote(failover, false);
+        return residents_hand_over(current) ? FAILOVER_DONE
+                                            : failover_demote(failover, false);
     case JOB_STOP:
         return failover_demote(failover, false);
     case JOB_NOTIFY:

@@ -140,15 +140,17 @@ void residents_obey(struct node *node)
 }
 
 /* Pacemaker may then choose another node. */
-void residents_hand_over(struct node *node)
+bool residents_hand_over(struct node *node)
 {
     const char *next = servers[model_chance(servers_count)].name;
+    bool demoted = false;
 
-    if (!cluster.fast || !failover_drain(&node->failover, next))
-        return;
+    if (!cluster.fast || !failover_drain(&node->failover, next, &demoted))
+        return false;
     model_say("%s hands over to %s", node->server->name, next);
     resident_of(node)->has_role = false;
     failover_hand_over(&node->failover, next);
+    return demoted;
 }
 
 /* --- the law --- */

@@ -31,7 +31,7 @@ void residents_note_overtaken(uint64_t term);
 /* Sets servers_broken. */
 void residents_check(void);
 
-/* At the beginning of a demotion. */
-void residents_hand_over(struct node *node);
+/* At the beginning of a demotion. True: that is complete. */
+bool residents_hand_over(struct node *node);
 
 #endif

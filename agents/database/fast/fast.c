@@ -97,12 +97,12 @@ static void give_turn(int signal)
 /* Other holders of the lock ignore this signal. */
 void fast_be_interruptible(void)
 {
-    signal(SIGURG, give_turn);
+    signal(PROGRAM_INTERRUPT, give_turn);
 }
 
 void fast_interrupt(const struct ocf *ocf)
 {
-    signal_holder(ocf, "flow.lock", SIGURG);
+    signal_holder(ocf, "flow.lock", PROGRAM_INTERRUPT);
 }
 
 void fast_insist(const struct ocf *ocf)

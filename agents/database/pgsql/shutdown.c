@@ -87,6 +87,14 @@ static bool has_shutdown_checkpoint(const struct pgsql_session *session,
            strcmp(answer, "t") == 0;
 }
 
+/* Slots are copied from the old primary when it runs again. */
+static bool has_no_slots(struct pgsql_session *session)
+{
+    return is_true(session,
+                   "NOT EXISTS (SELECT FROM pg_replication_slots WHERE "
+                   "NOT temporary AND NOT " PGSQL_SLOT_OF_AGENT ")");
+}
+
 bool pgsql_shutdown_drain(void *context, const char *node)
 {
     struct pgsql_session *session = context;
@@ -94,16 +102,19 @@ bool pgsql_shutdown_drain(void *context, const char *node)
     struct pgsql_libpq *standby;
     bool done;
 
-    /* Slots are copied from the old primary when it runs again. */
-    if (!is_primary(session) ||
-        !is_true(session, "NOT EXISTS (SELECT FROM pg_replication_slots WHERE "
-                          "NOT temporary AND NOT " PGSQL_SLOT_OF_AGENT ")"))
+    if (!is_primary(session))
         return false;
     standby = pgsql_session_connect_to(
         session, node, "database",
         budget_within_ms(session->database, BUDGET_WAIT, STANDBY_MS), why);
     if (standby == NULL)
         return false;
+    /* The copy of a slot that was dropped just now must not return. */
+    pgsql_slot_copies_store(session);
+    if (!has_no_slots(session)) {
+        pgsql_libpq_close(standby);
+        return false;
+    }
     pgsql_shutdown_prepare(session);
     session->drained = true;
     done = pgsql_session_shut_down(session) == OCF_SUCCESS;
