@@ -32,8 +32,6 @@ enum {
     CHANGE_MS = 10000,
     /* How long an action waits for replication that it has started. */
     CONNECT_MS = 1000,
-    /* A primary that takes longer to answer is demoted as if it had failed. */
-    ANSWER_MS = 3000,
     PAUSE_MS = 50
 };
 
@@ -463,8 +461,7 @@ static enum failover_result demote_primary(struct action *action, bool runs)
 
     find_chosen(node);
     if (runs && *node != '\0' && strcmp(node, action->self) != 0 &&
-        action->kind->answers(action->failover.driver_context,
-                              ocf_now_ms() + ANSWER_MS)) {
+        halt_is_unlikely(action)) {
         if (begin_move(action, node))
             return FAILOVER_DONE;
     } else {

@@ -99,8 +99,10 @@ struct failover {
     char primary[RECORD_NAME_BYTES];
     bool serves, overtaken;
 
-    /* Within failover_step; and within a promotion that is not Pacemaker's. */
-    bool is_step, goes_ahead;
+    bool is_step;    /* within failover_step */
+    bool goes_ahead; /* within a promotion that is not Pacemaker's */
+    bool gives_up;   /* that promotion cannot succeed */
+    bool confirms;   /* within failover_confirm */
 };
 
 enum failover_result {

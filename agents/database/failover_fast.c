@@ -129,6 +129,7 @@ enum failover_result failover_confirm(struct failover *failover)
 
     if (end_succession(failover, "", &record) != 0)
         return FAILOVER_UNKNOWN;
+    failover->confirms = true;
     return is_primary(failover, &record) && !record.ending &&
                    failover_get_status(failover, &status) == 0 &&
                    status.writable
@@ -249,6 +250,21 @@ static int claim(struct failover *failover, const struct failover_lease *lease,
     return rc;
 }
 
+/* The move then continues as it does without a handover. */
+static void decline(struct failover *failover)
+{
+    struct record old, record;
+
+    do {
+        if (failover_read_record(failover, &old) != 0 || !old.ending ||
+            failover_successor(failover, &old) != FAILOVER_THIS_NODE)
+            return;
+        record = old;
+        record.ahead_term = 0;
+    } while (failover_write_record(failover, STATE_ON_UPDATE, &old, &record) ==
+             EAGAIN);
+}
+
 /* The lease is taken again after the claim is in the record: the old primary may have had
  * it in between, but from now on it finds the claim before it admits clients. */
 static enum failover_result go_ahead(struct failover *failover,
@@ -272,9 +288,12 @@ static enum failover_result go_ahead(struct failover *failover,
     do {
         failover->why[0] = '\0';
         result = failover_promote_reported(failover);
-    } while (result == FAILOVER_WAITS && lease->pause(lease->context) &&
+    } while (result == FAILOVER_WAITS && !failover->gives_up &&
+             lease->pause(lease->context) &&
              failover_read_record(failover, &record) == 0 &&
              failover_successor(failover, &record) == FAILOVER_THIS_NODE);
+    if (result == FAILOVER_WAITS && !needs_lease)
+        decline(failover);
     return result;
 }
 

@@ -56,16 +56,20 @@ static enum failover_result strengthen_sync(struct failover *failover,
 static unsigned count_joining(struct failover *failover,
                               const struct record *record)
 {
+    struct fitness_view view;
     unsigned count = 0;
 
-    if (!failover->is_step && *record_successor(record) == '\0')
+    if ((!failover->is_step && !failover->confirms &&
+         *record_successor(record) == '\0') ||
+        failover_read_view(failover, &view) != 0)
         return 0;
-    for (size_t i = 0; i < record->count; i++) {
-        const struct record_node *node = &record->nodes[i];
+    for (size_t i = 0; i < view.record.count; i++) {
+        const struct record_node *node = &view.record.nodes[i];
+        const struct record_node *was = record_get(record, node->name);
 
-        count += node->member && node->final && node->term < record->term &&
-                 members_is_awaited(&failover->policy, node->name) &&
-                 failover->is_online(failover->online_context, node->name);
+        count += was != NULL && was->member && was->final &&
+                 was->term < record->term && !failover->policy.absent[i] &&
+                 members_is_awaited(&failover->policy, node->name);
     }
     return count;
 }

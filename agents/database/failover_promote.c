@@ -4,12 +4,25 @@
 #include <string.h>
 
 #include "agents/database/failover_steps.h"
+#include "agents/database/members.h"
 
 /* A planned move must not cost what Pacemaker's promotion would keep. So it waits for that. */
 static bool was_handed_over(const struct failover *failover,
                             const struct record *record)
 {
     return failover->goes_ahead && !record_awaits_lease(record);
+}
+
+/* Members that can acknowledge a write soon. A node that was stopped is a member too. */
+static unsigned count_present(const struct failover *failover,
+                              const struct record *record)
+{
+    unsigned count = 0;
+
+    for (size_t i = 0; i < record->count; i++)
+        count += record->nodes[i].member && !failover->policy.absent[i] &&
+                 members_is_awaited(&failover->policy, record->nodes[i].name);
+    return count;
 }
 
 /* After a failure, the next decision chooses another source. */
@@ -25,7 +38,8 @@ static enum failover_result fetch(struct failover *failover,
         return failover_wait_for(failover, decision);
     if (rc == EBUSY)
         return failover_driver_result(failover, rc);
-    if (rc != 0 && was_handed_over(failover, record))
+    failover->gives_up = rc != 0 && was_handed_over(failover, record);
+    if (failover->gives_up)
         return failover_wait_for(failover, decision);
     if (rc == ENODATA)
         failover->policy.forgot[node - record->nodes] = true;
@@ -99,7 +113,7 @@ enum failover_result failover_promote_reported(struct failover *failover)
         switch (decision.verdict) {
         case VERDICT_GO:
             if (was_handed_over(failover, &view.record) &&
-                decision.next.acks < view.record.acks) {
+                count_present(failover, &decision.next) < view.record.acks) {
                 snprintf(failover->why, sizeof failover->why,
                          "waiting for standbys that acknowledge writes");
                 return FAILOVER_WAITS;

@@ -61,11 +61,22 @@ static bool is_silent(struct action *action)
     return !action->kind->answers(action->failover.driver_context, until);
 }
 
+static bool is_full(const struct action *action)
+{
+    return action->kind->hangs != NULL && action->kind->hangs(action->ocf);
+}
+
+bool halt_is_unlikely(struct action *action)
+{
+    return !is_full(action) &&
+           action->kind->answers(action->failover.driver_context,
+                                 ocf_now_ms() + LAST_QUESTION_MS);
+}
+
 /* Killing is safe: what it has not written yet was not acknowledged. */
 bool halt_hung(struct action *action)
 {
-    const struct database_kind *kind = action->kind;
-    bool full = kind->hangs != NULL && kind->hangs(action->ocf);
+    bool full = is_full(action);
 
     if (!full && !is_silent(action))
         return false;

@@ -21,6 +21,9 @@ enum { HALT_SILENCE_MS = 25000 };
 void halt_note_question(const struct ocf *ocf);
 void halt_note_answer(const struct ocf *ocf);
 
+/* It answers promptly, so that halt_hung would do nothing. */
+bool halt_is_unlikely(struct action *action);
+
 /* True: it hangs, and was killed. */
 bool halt_hung(struct action *action);
 
