@@ -72,6 +72,8 @@ enum failover_successor {
     FAILOVER_ANOTHER_NODE
 };
 
+struct failover_lease;
+
 struct failover {
     const char *self;
     struct decision_policy policy;
@@ -99,7 +101,7 @@ struct failover {
     char primary[RECORD_NAME_BYTES];
     bool serves, overtaken;
 
-    bool is_step;    /* within failover_step */
+    const struct failover_lease *step; /* within failover_step; else NULL */
     bool goes_ahead; /* within a promotion that is not Pacemaker's */
     bool gives_up;   /* that promotion cannot succeed */
     bool confirms;   /* within failover_confirm */
@@ -162,11 +164,13 @@ struct failover_lease {
     bool guarded; /* the filter is in place */
     bool taken;   /* by this standby, just now */
 
-    /* It got the lease as a successor, and its server has not been stopped since. */
+    /* It took the role as a successor, and its server has not been stopped since. */
     bool has_role;
 
-    /* Gets the lease once more if `needed`, and then the primary's role. */
-    bool (*take)(void *context, bool needed);
+    /* Gets the lease once more. */
+    bool (*take)(void *context);
+    /* Takes the primary's role, and so its addresses, once the server has every write. */
+    void (*assume_role)(void *context);
     /* Waits a moment for other nodes. False: the step has waited long enough. */
     bool (*pause)(void *context);
     void *context;
@@ -176,7 +180,7 @@ enum failover_result failover_step(struct failover *failover, bool promoted,
                                    const struct failover_lease *lease);
 
 /* After failover_publish: whether the node has the primary's role, and so its addresses. `had`:
- * before. A successor gets it only with the lease, or by serving. */
+ * before. A successor gets it only by assume_role, or by serving. */
 bool failover_has_role(const struct failover *failover, bool promoted,
                        bool had);
 

@@ -275,7 +275,7 @@ static enum failover_result go_ahead(struct failover *failover,
     struct record record;
 
     failover->goes_ahead = true;
-    if (!lease->take(lease->context, needs_lease)) {
+    if (needs_lease && !lease->take(lease->context)) {
         failover->state = HEALTH_WAITING;
         snprintf(failover->why, sizeof failover->why,
                  "waiting for the old primary's lease to end");
@@ -334,7 +334,7 @@ enum failover_result failover_step(struct failover *failover, bool promoted,
 {
     enum failover_result result = settle_lease(failover, lease);
 
-    failover->is_step = true;
+    failover->step = lease;
     return result == FAILOVER_DONE ? tend_server(failover, promoted, lease)
                                    : result;
 }

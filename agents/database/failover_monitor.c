@@ -59,7 +59,7 @@ static unsigned count_joining(struct failover *failover,
     struct fitness_view view;
     unsigned count = 0;
 
-    if ((!failover->is_step && !failover->confirms &&
+    if ((failover->step == NULL && !failover->confirms &&
          *record_successor(record) == '\0') ||
         failover_read_view(failover, &view) != 0)
         return 0;
@@ -113,7 +113,7 @@ static bool stays_alone(const struct failover *failover,
 
     return record->acks == 0 &&
            (status->alone ||
-            (failover->is_step && nosync != NULL && *nosync != '\0'));
+            (failover->step != NULL && nosync != NULL && *nosync != '\0'));
 }
 
 static enum failover_result update_members(struct failover *failover,

@@ -121,6 +121,8 @@ enum failover_result failover_promote_reported(struct failover *failover)
             result = take_over(failover, &view);
             if (result != FAILOVER_DONE)
                 return result;
+            if (failover->goes_ahead)
+                failover->step->assume_role(failover->step->context);
             rc = failover_write_record(failover, STATE_ON_PROMOTE, &view.record,
                                        &decision.next);
             if (rc == 0)

@@ -76,15 +76,20 @@ bool residents_tend(struct node *node)
 
 /* --- a step --- */
 
-static bool take_again(void *context, bool needed)
+static bool take_again(void *context)
 {
     bool held;
 
     model_others();
-    held = !needed || take(context);
-    resident_of(context)->has_role |= held;
+    held = take(context);
     model_others();
     return held;
+}
+
+static void assume_role(void *context)
+{
+    resident_of(context)->has_role = true;
+    model_others();
 }
 
 static bool pause_for_others(void *context)
@@ -106,6 +111,7 @@ enum failover_result residents_step(struct node *node)
         .taken = resident->taken,
         .has_role = resident->has_role,
         .take = take_again,
+        .assume_role = assume_role,
         .pause = pause_for_others,
         .context = node};
     resident->taken = false;

@@ -72,8 +72,9 @@ struct step_grant step_ask_lease(const struct ocf *ocf, struct ctl **ctl,
     return grant;
 }
 
-static bool take_lease(const struct step *step)
+static bool take_lease(void *context)
 {
+    const struct step *step = context;
     struct ctl *ctl = NULL;
     uint64_t until_ms = ocf_now_ms() + LEASE_MAX_MS;
     struct step_grant grant;
@@ -83,28 +84,26 @@ static bool take_lease(const struct step *step)
         ocf_now_ms() + grant.wait_ms < until_ms)
         poll(NULL, 0, (int)grant.wait_ms);
     ctl_close(ctl);
+    if (grant.held)
+        ocf_log(step->action.ocf, LOG_WARNING,
+                "the primary's lease has ended: taking over ahead of "
+                "Pacemaker");
     return grant.held;
 }
 
-static bool take_role(void *context, bool needs_lease)
+static void assume_role(void *context)
 {
-    struct step *step = context;
+    const struct step *step = context;
 
-    if (needs_lease && !take_lease(step))
-        return false;
-    step->others_until_ms = ocf_now_ms() + OTHERS_MS;
     followers_tell(step->action.ocf, true);
-    ocf_log(step->action.ocf, needs_lease ? LOG_WARNING : LOG_NOTICE,
-            "%s: taking over ahead of Pacemaker",
-            needs_lease ? "the primary's lease has ended"
-                        : "the primary has handed over");
-    return true;
 }
 
 static bool pause_for_others(void *context)
 {
-    const struct step *step = context;
+    struct step *step = context;
 
+    if (step->others_until_ms == 0)
+        step->others_until_ms = ocf_now_ms() + OTHERS_MS;
     poll(NULL, 0, PAUSE_MS);
     return ocf_now_ms() < step->others_until_ms;
 }
@@ -220,7 +219,8 @@ static void begin(struct step *step, struct ocf *ocf)
         .backed = (step->facts & STEP_BACKED) != 0,
         .guarded = (step->facts & STEP_GUARDED) != 0,
         .taken = (step->facts & STEP_TAKEN) != 0,
-        .take = take_role,
+        .take = take_lease,
+        .assume_role = assume_role,
         .pause = pause_for_others,
         .context = step};
 }
