@@ -50,10 +50,13 @@ static int adopt(const struct ocf *ocf, const struct pgsql_paths *paths)
  * removed there. The unusual unit tells it from an administrator's line. */
 #define RECEIVER_TIMEOUT "wal_receiver_timeout = '10000000us'\n"
 
-bool pgsql_start_drop_standby_settings(const struct pgsql_paths *paths)
+/* The abbreviation does the same for this line. */
+#define SPARSE_WAL "wal_init_zero = 'of'\n"
+
+static bool drop_setting(const struct pgsql_paths *paths, const char *setting)
 {
     static char text[PGSQL_PATHS_CONF_BYTES];
-    const size_t len = strlen(RECEIVER_TIMEOUT);
+    const size_t len = strlen(setting);
     bool found = false;
     char *line;
 
@@ -61,12 +64,29 @@ bool pgsql_start_drop_standby_settings(const struct pgsql_paths *paths)
                         sizeof text) ||
         strlen(text) + 1 == sizeof text)
         return false;
-    while ((line = strstr(text, RECEIVER_TIMEOUT)) != NULL) {
+    while ((line = strstr(text, setting)) != NULL) {
         memmove(line, line + len, strlen(line + len) + 1);
         found = true;
     }
     return found &&
            smallfile_write(&paths->dir, PGSQL_PATHS_AUTO_CONF, text) == 0;
+}
+
+void pgsql_start_add_sparse_wal(const struct pgsql_paths *paths)
+{
+    smallfile_append(&paths->dir, PGSQL_PATHS_AUTO_CONF, "\n" SPARSE_WAL);
+}
+
+bool pgsql_start_drop_sparse_wal(const struct pgsql_paths *paths)
+{
+    return drop_setting(paths, SPARSE_WAL);
+}
+
+bool pgsql_start_drop_standby_settings(const struct pgsql_paths *paths)
+{
+    bool dropped = pgsql_start_drop_sparse_wal(paths);
+
+    return drop_setting(paths, RECEIVER_TIMEOUT) || dropped;
 }
 
 static int write_settings(const struct ocf *ocf,
