@@ -265,6 +265,7 @@ EXTRA_DIST += \
 	tests/bench/contenders/patroni \
 	tests/bench/contenders/pg_auto_failover \
 	tests/bench/contenders/sentinel \
+	tests/bench/contenders/stock \
 	tests/bench/databases \
 	tests/bench/failover \
 	tests/bench/gap \
