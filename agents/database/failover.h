@@ -180,7 +180,7 @@ enum failover_result failover_step(struct failover *failover, bool promoted,
                                    const struct failover_lease *lease);
 
 /* After failover_publish: whether the node has the primary's role, and so its addresses. `had`:
- * before. A successor gets it only by assume_role, or by serving. */
+ * before. A node gets it only by assume_role, or by serving. */
 bool failover_has_role(const struct failover *failover, bool promoted,
                        bool had);
 

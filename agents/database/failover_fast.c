@@ -143,7 +143,8 @@ bool failover_has_role(const struct failover *failover, bool promoted, bool had)
         return had;
     if (failover->successor == FAILOVER_THIS_NODE)
         return had || promoted || failover->state == HEALTH_PRIMARY;
-    return promoted && failover->successor == FAILOVER_NOBODY;
+    return promoted && failover->successor == FAILOVER_NOBODY &&
+           (had || failover->state == HEALTH_PRIMARY);
 }
 
 /* --- the primary's lease --- */
@@ -250,14 +251,17 @@ static int claim(struct failover *failover, const struct failover_lease *lease,
     return rc;
 }
 
-/* The move then continues as it does without a handover. */
+/* The move then continues as it does without a handover. The old primary's report may still
+ * help, and Pacemaker waits for that too. */
 static void decline(struct failover *failover)
 {
     struct record old, record;
 
     do {
         if (failover_read_record(failover, &old) != 0 || !old.ending ||
-            failover_successor(failover, &old) != FAILOVER_THIS_NODE)
+            failover_successor(failover, &old) != FAILOVER_THIS_NODE ||
+            (!failover->gives_up &&
+             !record_is_final(&old, record_get(&old, old.primary))))
             return;
         record = old;
         record.ahead_term = 0;

@@ -59,16 +59,16 @@ static unsigned count_joining(struct failover *failover,
     struct fitness_view view;
     unsigned count = 0;
 
-    if ((failover->step == NULL && !failover->confirms &&
-         *record_successor(record) == '\0') ||
-        failover_read_view(failover, &view) != 0)
+    if (failover->step == NULL && !failover->confirms &&
+        *record_successor(record) == '\0')
         return 0;
-    for (size_t i = 0; i < view.record.count; i++) {
-        const struct record_node *node = &view.record.nodes[i];
-        const struct record_node *was = record_get(record, node->name);
+    /* An entry keeps its place in the record. After a failure, no node is absent. */
+    failover_read_view(failover, &view);
+    for (size_t i = 0; i < record->count; i++) {
+        const struct record_node *node = &record->nodes[i];
 
-        count += was != NULL && was->member && was->final &&
-                 was->term < record->term && !failover->policy.absent[i] &&
+        count += node->member && node->final && node->term < record->term &&
+                 !failover->policy.absent[i] &&
                  members_is_awaited(&failover->policy, node->name);
     }
     return count;

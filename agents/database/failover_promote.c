@@ -84,6 +84,19 @@ static enum failover_result take_over(struct failover *failover,
     return FAILOVER_WAITS;
 }
 
+/* Precedes the change of the record, so that a later step can open the server. The record is read
+ * again, because take_over may have taken long. */
+static bool assume_role(struct failover *failover)
+{
+    struct record record;
+
+    if (failover_read_record(failover, &record) != 0 ||
+        failover_successor(failover, &record) != FAILOVER_THIS_NODE)
+        return false;
+    failover->step->assume_role(failover->step->context);
+    return true;
+}
+
 enum failover_result failover_promote_reported(struct failover *failover)
 {
     enum failover_result result = FAILOVER_DONE;
@@ -121,8 +134,8 @@ enum failover_result failover_promote_reported(struct failover *failover)
             result = take_over(failover, &view);
             if (result != FAILOVER_DONE)
                 return result;
-            if (failover->goes_ahead)
-                failover->step->assume_role(failover->step->context);
+            if (failover->goes_ahead && !assume_role(failover))
+                return FAILOVER_WAITS;
             rc = failover_write_record(failover, STATE_ON_PROMOTE, &view.record,
                                        &decision.next);
             if (rc == 0)

@@ -103,6 +103,17 @@ static int read_facts(void *context, struct record *record)
 }
 
 /* Through its text, as the group holds it. */
+/* Of the members, as far as the node knew at its last look. */
+static unsigned count_running(const struct node *node,
+                              const struct record *record)
+{
+    unsigned count = 0;
+
+    for (size_t i = 0; i < record->count; i++)
+        count += record->nodes[i].member && !node->failover.policy.absent[i];
+    return count;
+}
+
 static int write_facts(void *context, const struct record *old,
                        const struct record *record)
 {
@@ -118,7 +129,7 @@ static int write_facts(void *context, const struct record *old,
     if (node->failover.goes_ahead && record->term > old->term)
         residents_note_overtaken(old->term);
     if (node->failover.goes_ahead && record->term > old->term &&
-        !record_awaits_lease(old) && record->acks < old->acks)
+        !record_awaits_lease(old) && count_running(node, record) < old->acks)
         servers_broken = "a handover has weakened synchronous replication";
     record_print(record, is);
     if (record_parse(is, &cluster.record) != 0)

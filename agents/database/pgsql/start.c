@@ -58,13 +58,17 @@ static bool drop_setting(const struct pgsql_paths *paths, const char *setting)
     static char text[PGSQL_PATHS_CONF_BYTES];
     const size_t len = strlen(setting);
     bool found = false;
-    char *line;
+    char *line = text;
 
     if (!smallfile_read(&paths->dir, PGSQL_PATHS_AUTO_CONF, text,
                         sizeof text) ||
         strlen(text) + 1 == sizeof text)
         return false;
-    while ((line = strstr(text, setting)) != NULL) {
+    while ((line = strstr(line, setting)) != NULL) {
+        if (line > text && line[-1] != '\n') {
+            line += len;
+            continue;
+        }
         memmove(line, line + len, strlen(line + len) + 1);
         found = true;
     }

@@ -170,10 +170,6 @@ static int read_standby(struct pgsql_session *session,
         rc = pgsql_receiver_status(session, status);
     if (rc != 0 || status->source[0] == '\0')
         return rc;
-    if (ocf_meta("interval", 0) > 0 &&
-        pgsql_start_drop_sparse_wal(&session->paths) &&
-        !pgsql_session_reload(session))
-        return pgsql_session_query_failed(session);
     if (status->trouble[0] == '\0')
         pgsql_slots_follow(session, status->source);
     else
@@ -229,6 +225,10 @@ int pgsql_status_read(struct pgsql_session *session,
 
     assert(conn != NULL);
     if (pgsql_hba_refresh(session->ocf, &session->paths, conn) &&
+        !pgsql_session_reload(session))
+        return pgsql_session_query_failed(session);
+    if (ocf_meta("interval", 0) > 0 &&
+        pgsql_start_drop_sparse_wal(&session->paths) &&
         !pgsql_session_reload(session))
         return pgsql_session_query_failed(session);
     pgsql_old_data_shrink(session->ocf, &session->paths);
