@@ -45,7 +45,7 @@ EXTRA_DIST += \
 	docs/data/performance-failover.csv docs/data/performance-layouts.csv \
 	docs/data/performance-writes.csv docs/data/performance-writes.svg \
 	docs/data/size.csv docs/data/size.svg \
-	docs/data/availability.svg \
+	docs/data/availability.svg docs/data/performance-databases.csv \
 	docs/adoption.md \
 	docs/clients.md \
 	docs/clusters.md \

@@ -122,6 +122,24 @@ static void from_report(json_t *member, const json_t *report)
     tree_flag(member, "sound", sound);
 }
 
+/* An address that follows a database runs everywhere, but only the primary's node has it. A
+ * successor that Pacemaker has not promoted yet is not known here. */
+static bool is_spare_address(const struct group *group, const char *node)
+{
+    const json_t *cluster = group->cluster;
+    const json_t *database = cluster_resource(
+        cluster, cluster_parameter(group->resource, "follows"));
+
+    if (!tree_is(group->resource, "agent", "vip") ||
+        !cluster_is_database(database))
+        return false;
+    TREE_EACH (other, cluster, "nodes") {
+        if (cluster_serves(cluster, database, tree_get_text(other, "name")))
+            return !cluster_serves(cluster, database, node);
+    }
+    return false;
+}
+
 static void from_pacemaker(const struct group *group, json_t *member,
                            const json_t *node)
 {
@@ -146,7 +164,8 @@ static void from_pacemaker(const struct group *group, json_t *member,
     if (runs && score > 0)
         tree_number(member, "score", (uint64_t)score);
     tree_flag(member, "serves",
-              cluster_serves(group->cluster, group->resource, name));
+              cluster_serves(group->cluster, group->resource, name) &&
+                  !is_spare_address(group, name));
     if (tree_get_flag(group->resource, "clone") || group->replicated)
         tree_flag(
             member, "sound",
