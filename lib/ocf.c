@@ -460,6 +460,22 @@ static int print_metadata(const struct ocf_agent *agent)
     return fflush(stdout) == 0 ? OCF_SUCCESS : OCF_ERR_GENERIC;
 }
 
+static bool is_dispensable(const struct ocf *ocf, size_t param)
+{
+    return (ocf->agent->params[param].flags & OCF_DISPENSABLE) != 0;
+}
+
+bool ocf_explain_dispensable(const struct ocf *ocf)
+{
+    for (size_t i = 0; i < ocf->agent->param_count; i++) {
+        if (!ocf->values[i].good && is_dispensable(ocf, i)) {
+            ocf_refuse(ocf, i);
+            return true;
+        }
+    }
+    return false;
+}
+
 static int run_action(struct ocf *ocf)
 {
     const struct ocf_agent *agent = ocf->agent;
@@ -467,7 +483,8 @@ static int run_action(struct ocf *ocf)
     for (size_t i = 0; i < agent->param_count; i++)
         read_value(&agent->params[i], &ocf->values[i]);
     for (size_t i = 0; ocf->action->strict && i < agent->param_count; i++) {
-        if (!ocf->values[i].good)
+        if (!ocf->values[i].good &&
+            (!is_dispensable(ocf, i) || refusal(ocf) == OCF_ERR_CONFIGURED))
             return ocf_refuse(ocf, i);
     }
     if (ocf->action->strict && agent->clash != NULL) {

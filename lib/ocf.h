@@ -25,7 +25,7 @@
  * INVARIANTS (tests/unit/lib/test_ocf*.c, tests/ocf/run-metadata, run-timeouts)
  *   An overdue action goes on. If it ends, its own code and reason count.
  *   Metadata are static: no environment, no cluster, no privileges.
- *   A strict action never runs with a bad parameter: validate-all then gives
+ *   A strict action never runs with a bad parameter that it needs: validate-all gives
  *   OCF_ERR_CONFIGURED and all others OCF_ERR_ARGS (on this node only). An
  *   action that is not strict always runs; a bad number then has its default.
  *   A reason is one line of at most OCF_REASON_MAX bytes of whole characters.
@@ -72,8 +72,11 @@ enum ocf_type {
 
 enum ocf_param_flag {
     OCF_REQUIRED = 1,
-    OCF_UNIQUE = 2,    /* no two resources may have the same value */
-    OCF_RELOADABLE = 4 /* reload-agent suffices for a change */
+    OCF_UNIQUE = 2,     /* no two resources may have the same value */
+    OCF_RELOADABLE = 4, /* reload-agent suffices for a change */
+    /* The resource is safe without it, so only validate-all refuses a bad value. The monitor
+     * has to report that: ocf_explain_dispensable. */
+    OCF_DISPENSABLE = 8
 };
 
 struct ocf_param {
@@ -151,6 +154,9 @@ bool ocf_good(const struct ocf *ocf, size_t param);
 /* Gives the reason for the parameter that is not good; OCF_ERR_CONFIGURED for
  * validate-all, else OCF_ERR_ARGS. */
 int ocf_refuse(const struct ocf *ocf, size_t param);
+
+/* True, with a reason, if a dispensable parameter is bad. */
+bool ocf_explain_dispensable(const struct ocf *ocf);
 
 /* Monotonic milliseconds: now, and when the action must have ended. */
 uint64_t ocf_now_ms(void);

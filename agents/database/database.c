@@ -352,6 +352,12 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
     if (action.mute[0] != '\0' &&
         (code == OCF_SUCCESS || code == OCF_RUNNING_PROMOTED))
         code = degraded(&action, "", action.mute, program.promoted);
+    if (code == OCF_RUNNING_PROMOTED && pooler_lacks_resume(ocf))
+        code =
+            degraded(&action, "",
+                     "pooler_pause_command needs pooler_resume_command", true);
+    if (code == OCF_RUNNING_PROMOTED && ocf_explain_dispensable(ocf))
+        code = OCF_DEGRADED_PROMOTED;
     if (code != OCF_ERR_GENERIC && code != OCF_FAILED_PROMOTED &&
         result != FAILOVER_BUSY)
         describe(&action, &program, lags);

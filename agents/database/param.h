@@ -39,8 +39,8 @@
 
 #define DATABASE_PARAM_FAILOVER                                                \
     {                                                                          \
-        .name = "failover", .type = OCF_TYPE_SELECT, .flags = OCF_RELOADABLE,  \
-        .fallback = "fenced",                                                  \
+        .name = "failover", .type = OCF_TYPE_SELECT,                           \
+        .flags = OCF_RELOADABLE | OCF_DISPENSABLE, .fallback = "fenced",       \
         .choices = (const char *const[]){"fenced", "fast", NULL},              \
         .shortdesc = "When a standby takes over from a lost primary",          \
         .longdesc =                                                            \
@@ -54,8 +54,9 @@
 #define DATABASE_PARAM_LEASE                                                   \
     {                                                                          \
         .name = "failover_timeout", .type = OCF_TYPE_TIME,                     \
-        .flags = OCF_RELOADABLE, .fallback = "400ms", .min = LEASE_MIN_MS,     \
-        .max = LEASE_MAX_MS, .shortdesc = "Length of the primary's lease",     \
+        .flags = OCF_RELOADABLE | OCF_DISPENSABLE, .fallback = "400ms",        \
+        .min = LEASE_MIN_MS, .max = LEASE_MAX_MS,                              \
+        .shortdesc = "Length of the primary's lease",                          \
         .longdesc =                                                            \
             "With failover=fast: a primary that a majority has not heard for " \
             "this long stops serving, and a standby takes over. Each false "   \
@@ -220,7 +221,8 @@ static inline bool database_param_is_poolers(const char *text)
 #define DATABASE_PARAM_POOLER_TIMEOUT                                          \
     {                                                                          \
         .name = "pooler_timeout", .type = OCF_TYPE_TIME,                       \
-        .flags = OCF_RELOADABLE, .fallback = "2s", .min = 100, .max = 25000,   \
+        .flags = OCF_RELOADABLE | OCF_DISPENSABLE, .fallback = "2s",           \
+        .min = 100, .max = 25000,                                              \
         .shortdesc = "How long a move waits for the poolers to pause",         \
         .longdesc = "After this time, pooler_pause_command is killed, and "    \
                     "the move ends the transactions that still run."           \

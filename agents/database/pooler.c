@@ -187,13 +187,21 @@ void pooler_resume(struct action *action)
     }
 }
 
+bool pooler_lacks_resume(const struct ocf *ocf)
+{
+    const struct database_kind *kind = ocf_kind(ocf);
+
+    return ocf_given(ocf, kind->pause_param) &&
+           !ocf_given(ocf, kind->resume_param);
+}
+
 const char *pooler_clash(const struct ocf *ocf, size_t *param)
 {
     const struct database_kind *kind = ocf_kind(ocf);
 
     *param = kind->pause_param;
-    return ocf_given(ocf, kind->pause_param) &&
-                   !ocf_given(ocf, kind->resume_param)
+    return pooler_lacks_resume(ocf) &&
+                   strcmp(ocf_action_name(ocf), "validate-all") == 0
                ? "needs pooler_resume_command"
                : NULL;
 }

@@ -32,7 +32,10 @@ void pooler_resume(struct action *action);
 int pooler_run_pause(struct ocf *ocf);
 int pooler_run_resume(struct ocf *ocf);
 
-/* For ocf_agent.clash. */
+/* Then nothing is paused. */
+bool pooler_lacks_resume(const struct ocf *ocf);
+
+/* For ocf_agent.clash. Only validate-all refuses that. */
 const char *pooler_clash(const struct ocf *ocf, size_t *param);
 
 #endif

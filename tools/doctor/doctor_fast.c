@@ -20,8 +20,11 @@ static bool list_constraints(const json_t *cluster, const json_t *address,
         const struct link *link = &links[i];
 
         TREE_EACH (constraint, cluster, link->list) {
-            if (!cluster_names(constraint, link->one, address) &&
-                !cluster_names(constraint, link->other, address))
+            /* That order keeps the address for a pooler's pause. */
+            if ((!cluster_names(constraint, link->one, address) &&
+                 !cluster_names(constraint, link->other, address)) ||
+                (tree_is(constraint, "first-action", "demote") &&
+                 tree_is(constraint, "symmetrical", "false")))
                 continue;
             if (cluster_names(constraint, link->one, database) ||
                 cluster_names(constraint, link->other, database))

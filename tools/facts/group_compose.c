@@ -122,22 +122,18 @@ static void from_report(json_t *member, const json_t *report)
     tree_flag(member, "sound", sound);
 }
 
-/* An address that follows a database runs everywhere, but only the primary's node has it. A
- * successor that Pacemaker has not promoted yet is not known here. */
+/* An address that follows a database runs everywhere, but only the primary's node has it. While a
+ * lost node is not fenced, a successor may have it, which is not known here. */
 static bool is_spare_address(const struct group *group, const char *node)
 {
     const json_t *cluster = group->cluster;
-    const json_t *database = cluster_resource(
-        cluster, cluster_parameter(group->resource, "follows"));
+    const char *followed = cluster_parameter(group->resource, "follows");
+    const json_t *database = cluster_resource(cluster, followed);
 
-    if (!tree_is(group->resource, "agent", "vip") ||
-        !cluster_is_database(database))
-        return false;
-    TREE_EACH (other, cluster, "nodes") {
-        if (cluster_serves(cluster, database, tree_get_text(other, "name")))
-            return !cluster_serves(cluster, database, node);
-    }
-    return false;
+    return tree_is(group->resource, "agent", "vip") && followed[0] != '\0' &&
+           tree_find(cluster, "nodes", "state", "unclean") == NULL &&
+           (!cluster_is_database(database) ||
+            !cluster_serves(cluster, database, node));
 }
 
 static void from_pacemaker(const struct group *group, json_t *member,

@@ -61,11 +61,24 @@ static bool run(struct guard *guard, struct buf *commands)
     return rc == 0;
 }
 
+/* Also if another process has made them. */
+static bool has_rules(struct guard *guard)
+{
+    struct buf commands = {0};
+    char why[GUARD_WHY_BYTES];
+    bool found;
+
+    memcpy(why, guard->why, sizeof why);
+    buf_printf(&commands, "list chain inet %s input", guard->table);
+    found = run(guard, &commands);
+    memcpy(guard->why, why, sizeof why);
+    return found;
+}
+
 bool guard_begin(struct guard *guard, const char *resource)
 {
     static const struct library_function functions[] = {
         NFT(LIBRARY_FUNCTION){0}};
-    struct buf commands = {0};
 
     if (library_open("libnftables.so.1", "package nftables", functions,
                      guard->why, sizeof guard->why) == NULL)
@@ -87,8 +100,7 @@ bool guard_begin(struct guard *guard, const char *resource)
         if (!isalnum((unsigned char)*at) && strchr("_.-", *at) == NULL)
             *at = '/';
     }
-    buf_printf(&commands, "list chain inet %s input", guard->table);
-    guard->exists = guard->enforced = run(guard, &commands);
+    guard->exists = guard->enforced = has_rules(guard);
     guard->why[0] = '\0';
     return true;
 }
@@ -297,7 +309,8 @@ void guard_remove(struct guard *guard)
 {
     struct buf commands = {0};
 
-    if (!guard->exists && !guard->enforced)
+    if (!guard->exists && !guard->enforced &&
+        (guard->nft == NULL || !has_rules(guard)))
         return;
     for (size_t i = 0; i < FAMILY_COUNT; i++)
         buf_printf(&commands, "add table %1$s %2$s\ndelete table %1$s %2$s\n",

@@ -45,6 +45,7 @@ bool guard_arm(struct guard *guard, uint64_t ms);
 /* `scope`: ports and addresses, with spaces between them. */
 bool guard_open(struct guard *guard, const char *scope);
 
+/* Also tables that were loaded with a saved ruleset. */
 void guard_remove(struct guard *guard);
 
 /* After guard_begin has succeeded. The tables stay as they are. */

@@ -87,12 +87,28 @@ static void removed_tables_return_closed(void **state)
     assert_true(passes(GUARDED));
 }
 
+static void tables_of_a_saved_ruleset_are_removed(void **state)
+{
+    struct guard other = {.exists = false};
+
+    (void)state;
+    assert_true(guard_begin(&other, "my:db"));
+    assert_true(guard_arm(&other, LONG_MS) && guard_open(&other, SCOPE));
+    guard_end(&other);
+    assert_false(guard.exists);
+    guard_remove(&guard);
+    assert_true(guard_begin(&other, "my:db"));
+    assert_false(other.exists);
+    guard_end(&other);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_kernel_ends_the_lease),
         cmocka_unit_test(a_timer_admits_nobody_until_it_is_granted),
         cmocka_unit_test(removed_tables_return_closed),
+        cmocka_unit_test(tables_of_a_saved_ruleset_are_removed),
     };
     struct ifreq loopback = {.ifr_name = "lo", .ifr_flags = IFF_UP};
 
