@@ -28,6 +28,8 @@ enum failover_result outcome_publish(struct action *action,
                        failover_has_role(
                            failover, promoted,
                            followers_is_promoted(ocf_instance(action->ocf))));
+    else if (promoted && failover->opened && result == FAILOVER_DONE)
+        followers_tell(action->ocf, true);
     if (failover->serves || failover->overtaken)
         followers_announce(action->ocf, failover->serves, failover->primary);
     if (result == FAILOVER_DONE && failover->state == HEALTH_PRIMARY &&

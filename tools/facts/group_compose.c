@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "tools/facts/ask.h"
+#include "tools/facts/fast.h"
 #include "tools/facts/group.h"
 #include "tools/facts/lines.h"
 
@@ -130,10 +131,13 @@ static bool is_spare_address(const struct group *group, const char *node)
     const char *followed = cluster_parameter(group->resource, "follows");
     const json_t *database = cluster_resource(cluster, followed);
 
-    return tree_is(group->resource, "agent", "vip") && followed[0] != '\0' &&
-           tree_find(cluster, "nodes", "state", "unclean") == NULL &&
-           (!cluster_is_database(database) ||
-            !cluster_serves(cluster, database, node));
+    if (!tree_is(group->resource, "agent", "vip") || followed[0] == '\0')
+        return false;
+    if (!cluster_is_database(database))
+        return true;
+    return !cluster_serves(cluster, database, node) &&
+           !(fast_is_set(database) &&
+             tree_find(cluster, "nodes", "state", "unclean") != NULL);
 }
 
 static void from_pacemaker(const struct group *group, json_t *member,

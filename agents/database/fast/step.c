@@ -213,6 +213,8 @@ static void begin(struct step *step, struct ocf *ocf)
         step->action.store.health_lasts_ms = HEALTH_MS;
     step->order.wanted = fast_is_wanted(ocf);
     find_scope(step);
+    if (!ocf_good(ocf, step->action.kind->lease_param))
+        step->guard_trouble = "failover_timeout must be from 200ms to 5s";
     step->lease = (struct failover_lease){
         .managed = (step->facts & STEP_MANAGED) != 0,
         .wanted = step->order.wanted && *step->guard_trouble == '\0',
