@@ -60,14 +60,27 @@ static bool take(const struct node *node)
     return true;
 }
 
+/* The beginning of a step, which waits for no other action. */
+static void verify(const struct node *node)
+{
+    const struct record *record = &cluster.record;
+    struct resident *resident = resident_of(node);
+
+    if (resident->order == FAILOVER_HOLD && record_is_leased(record) &&
+        !record->ending && strcmp(record->primary, node->server->name) == 0)
+        resident->verified = true;
+}
+
 bool residents_tend(struct node *node)
 {
     struct resident *resident = resident_of(node);
 
     if (!node->server->runs)
         return false;
-    if (renews(node) && take(node) && resident->verified)
-        resident->guarded = true;
+    if (renews(node) && take(node)) {
+        verify(node);
+        resident->guarded = resident->guarded || resident->verified;
+    }
     if (resident->order == FAILOVER_WATCH && node->job == JOB_NONE &&
         !node->unwanted && take(node))
         resident->taken = true;
@@ -153,6 +166,8 @@ bool residents_hand_over(struct node *node)
 
     if (!cluster.fast || !failover_drain(&node->failover, next, &demoted))
         return false;
+    if (node->server->open && !node->server->by_hand)
+        servers_broken = "a primary serves after it has named its successor";
     model_say("%s hands over to %s", node->server->name, next);
     resident_of(node)->has_role = false;
     failover_hand_over(&node->failover, next);
