@@ -318,7 +318,7 @@ static void a_database_needs_a_voter_on_each_node(void **state)
 }
 
 #define DATABASE(PARAMETERS)                                                   \
-    HOT CLONE("x", "pgsql", OF_G PAIR("agent_port", "5400") PARAMETERS,        \
+    HOT CLONE("x", "pgsql", OF_G PARAMETERS PAIR("agent_port", "5400"),        \
               PAIR("notify", "true"))
 #define FAST PAIR("failover", "fast")
 #define EVERYWHERE(TYPE, PARAMETERS)                                           \
