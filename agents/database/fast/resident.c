@@ -28,6 +28,7 @@
 
 /* Pacemaker writes its configuration there after each change. */
 #define CIB_DIR "/var/lib/pacemaker/cib"
+#define CIB_DIGEST "cib.xml.sig"
 
 enum {
     RENEWALS = 4,   /* within one lease */
@@ -367,11 +368,18 @@ static void on_signal(struct resident *resident)
         continue;
 }
 
+/* The digest follows the configuration, and would cause a second assessment. */
 static void on_cib(struct resident *resident)
 {
-    char bytes[4096];
+    _Alignas(struct inotify_event) char bytes[4096];
+    ssize_t len = read(resident->fds[CIB].fd, bytes, sizeof bytes);
+    const struct inotify_event *event;
 
-    if (read(resident->fds[CIB].fd, bytes, sizeof bytes) > 0) {
+    for (ssize_t at = 0; at < len;
+         at += (ssize_t)(sizeof *event + event->len)) {
+        event = (const void *)(bytes + at);
+        if (event->len > 0 && strcmp(event->name, CIB_DIGEST) == 0)
+            continue;
         resident->assess.pause_ms = SETTLED_MS;
         want(&resident->assess, 0);
     }
