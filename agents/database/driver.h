@@ -142,7 +142,7 @@ struct driver {
     int (*set_sync)(void *context, const struct driver_sync *members);
 
     /* Makes the server writable. `term` is the number of this promotion. Cancels a copy in
-     * progress. */
+     * progress. If work remains once the server takes writes, it may call followers_open. */
     int (*promote)(void *context, uint64_t term);
 
     /* At the end of a monitor: adds what it can learn quickly over the existing connection

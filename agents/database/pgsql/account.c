@@ -10,7 +10,13 @@
 #include "agents/database/pgsql/libpq.h"
 #include "agents/database/pgsql/param.h"
 
-enum { NAME_BYTES = 64, SECRET_BYTES = 65, KEY_BYTES = 128, TEXT_BYTES = 256 };
+enum {
+    LOCK_MS = 500,
+    NAME_BYTES = 64,
+    SECRET_BYTES = 65,
+    KEY_BYTES = 128,
+    TEXT_BYTES = 256
+};
 
 /* Both take the role's name. The first also takes "true" if an earlier version of the agent
  * created the role. */
@@ -135,14 +141,15 @@ bool pgsql_account_password_was_changed(const struct ocf *ocf,
             strcmp(pgsql_conn_text(primary, "digest"), applied) != 0);
 }
 
-/* One transaction, so the digest is that of this password. Somebody's open transaction on
- * the role must not make the monitor time out. */
-static bool change_role(const struct ocf *ocf, const struct pgsql_paths *paths,
-                        struct pgsql_conn *primary, const char *sql)
+/* One transaction, so the digest is that of this password. */
+bool pgsql_account_change_role(const struct ocf *ocf,
+                               const struct pgsql_paths *paths,
+                               struct pgsql_conn *primary, unsigned lock_ms,
+                               const char *sql)
 {
     if (!pgsql_conn_query(primary,
-                          "SET LOCAL lock_timeout = 500; %s; " SELECT_DIGEST,
-                          sql, ocf_text(ocf, PGSQL_REPUSER)))
+                          "SET LOCAL lock_timeout = %u; %s; " SELECT_DIGEST,
+                          lock_ms, sql, ocf_text(ocf, PGSQL_REPUSER)))
         return false;
     smallfile_write(&paths->dir, digest_file,
                     pgsql_conn_text(primary, "digest"));
@@ -160,7 +167,9 @@ void pgsql_account_apply_key(const struct ocf *ocf,
         (primary != NULL &&
          pgsql_account_statement(ocf, paths, sql) != OCF_SUCCESS))
         return;
-    if (primary == NULL || change_role(ocf, paths, primary, sql))
+    /* Somebody's open transaction on the role must not make the monitor time out. */
+    if (primary == NULL ||
+        pgsql_account_change_role(ocf, paths, primary, LOCK_MS, sql))
         smallfile_write(&paths->dir, key_file, id);
     else
         ocf_log(ocf, LOG_WARNING, "cannot change the replication password: %s",

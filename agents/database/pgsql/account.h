@@ -27,8 +27,8 @@ int pgsql_account_write_password(const struct ocf *ocf,
 /* Whether Corosync's key may have changed since pgsql_account_apply_key. Cheap. */
 bool pgsql_account_key_is_new(const struct pgsql_paths *paths);
 
-/* Whether the role's password is no longer the one that pgsql_account_apply_key set on this
- * node. One query, which writes nothing. */
+/* Whether the role's password is no longer the one that this node
+ * set last. One query, which writes nothing. */
 bool pgsql_account_password_was_changed(const struct ocf *ocf,
                                         const struct pgsql_paths *paths,
                                         struct pgsql_conn *primary);
@@ -48,6 +48,13 @@ bool pgsql_account_use_old_password(const struct pgsql_paths *paths);
 int pgsql_account_statement(const struct ocf *ocf,
                             const struct pgsql_paths *paths,
                             char sql[PGSQL_ACCOUNT_SQL_BYTES]);
+
+/* Runs that statement, and remembers the password for pgsql_account_password_was_changed. It
+ * waits `lock_ms` for a lock; 0: without a limit. False: see the connection's error. */
+bool pgsql_account_change_role(const struct ocf *ocf,
+                               const struct pgsql_paths *paths,
+                               struct pgsql_conn *primary, unsigned lock_ms,
+                               const char *sql);
 
 /* True, with a reason, if the role exists and is not the agent's. */
 bool pgsql_account_refuse(const struct ocf *ocf,

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "agents/common/followers.h"
 #include "agents/database/pgsql/account.h"
 #include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/describe.h"
@@ -481,7 +482,8 @@ static int update_role(struct pgsql_session *session)
     if (pgsql_account_statement(session->ocf, &session->paths, sql) !=
         OCF_SUCCESS)
         return 1;
-    good = pgsql_conn_query(session->conn, "%s", sql);
+    good = pgsql_account_change_role(session->ocf, &session->paths,
+                                     session->conn, 0, sql);
     explicit_bzero(sql, sizeof sql);
     return good ? 0 : pgsql_session_fail(session, "repuser");
 }
@@ -597,13 +599,14 @@ static int promote(void *context, uint64_t term)
         rc = restarts || slots != PGSQL_SLOTS_NOTHING
                  ? promote_by_restart(session, slots)
                  : promote_in_place(session);
-    if (rc == 0)
-        pgsql_slots_mark_own(session);
-    if (rc == 0 && pgsql_start_drop_standby_settings(&session->paths) &&
+    if (rc != 0)
+        return rc;
+    followers_open(session->ocf);
+    pgsql_slots_mark_own(session);
+    if (pgsql_start_drop_standby_settings(&session->paths) &&
         !pgsql_session_reload(session))
         return pgsql_session_query_failed(session);
-    if (rc == 0)
-        rc = update_role(session);
+    rc = update_role(session);
     if (rc == 0)
         pgsql_slot_copies_store(session);
     return rc;
