@@ -12,8 +12,9 @@
 #include "agents/database/route.h"
 
 enum {
-    QUERY_MS = 5000, /* for the source to answer */
-    WATCH_MS = 2000, /* for streaming or replay to resume */
+    QUERY_MS = 5000,  /* for the source to answer */
+    WATCH_MS = 2000,  /* for streaming or replay to resume */
+    CONNECT_MS = 300, /* for a new source */
     PAUSE_MS = 20,
     SILENT_S = 10, /* wal_receiver_timeout */
     /* Lag is reported from FAR_MB, or from SOME_MB and LONG_S together. */
@@ -123,8 +124,9 @@ bool pgsql_receiver_is_refused(const struct pgsql_session *session,
 
 struct sample {
     bool streaming, paused;
-    uint64_t silent_s; /* since the last message */
-    uint64_t age_s;    /* of the last replayed commit */
+    uint64_t silent_s;    /* since the last message */
+    uint64_t reloaded_ms; /* since the configuration was read */
+    uint64_t age_s;       /* of the last replayed commit */
     uint64_t replayed, unapplied, behind, segment; /* bytes */
     char conninfo[PGSQL_SESSION_CONNINFO_BYTES], slot[64], wait_event[64];
 };
@@ -141,6 +143,8 @@ static bool take_sample(struct pgsql_conn *conn, struct sample *now)
             "last_msg_receipt_time))::bigint AS silent, "
             "greatest(0, date_part('epoch', now() - "
             "pg_last_xact_replay_timestamp()))::bigint AS age, "
+            "greatest(0, 1000 * date_part('epoch', now() - "
+            "pg_conf_load_time()))::bigint AS reloaded, "
             "pg_last_wal_replay_lsn() - '0/0' AS replayed, "
             "greatest(0, pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn()) "
             "AS unapplied, "
@@ -153,6 +157,7 @@ static bool take_sample(struct pgsql_conn *conn, struct sample *now)
         .streaming = strcmp(pgsql_conn_text(conn, "status"), "streaming") == 0,
         .paused = pgsql_conn_number(conn, "paused") == 1,
         .silent_s = pgsql_conn_number(conn, "silent"),
+        .reloaded_ms = pgsql_conn_number(conn, "reloaded"),
         .age_s = pgsql_conn_number(conn, "age"),
         .replayed = pgsql_conn_number(conn, "replayed"),
         .unapplied = pgsql_conn_number(conn, "unapplied"),
@@ -186,6 +191,16 @@ static bool watch(const struct pgsql_session *session, uint64_t replayed,
             return false;
     }
     return true;
+}
+
+/* A second request would slow down the one for which a new primary's commits wait. This does not
+ * end at the first sample that is streaming: so is a receiver until it is refused. */
+static bool let_connect(const struct pgsql_session *session, struct sample *now)
+{
+    if (now->streaming || now->reloaded_ms >= CONNECT_MS)
+        return true;
+    poll(NULL, 0, (int)(CONNECT_MS - now->reloaded_ms));
+    return take_sample(session->conn, now);
 }
 
 /* A missing slot must not cause a copy, so the slot is tried separately. */
@@ -252,6 +267,8 @@ int pgsql_receiver_status(struct pgsql_session *session,
         return 0;
     replayed = now.replayed;
     pgsql_session_source_node(session, now.conninfo, status->source);
+    if (!let_connect(session, &now))
+        return pgsql_session_query_failed(session);
     if (!now.streaming && !now.paused)
         status->refused =
             is_refused(session, status->source, true, "", &status->position,
