@@ -590,11 +590,16 @@ static int run_reload_agent(struct ocf *ocf)
 static int run_notify(struct ocf *ocf)
 {
     const char *self = getenv("OCF_RESKEY_CRM_meta_on_node");
+    const char *stopped = getenv("OCF_RESKEY_CRM_meta_notify_stop_uname");
     char node[NODES_NAME_BYTES];
 
+    demotion_find_successor(node);
+    /* A primary that has failed is also stopped, and its clients are waiting. */
+    if (is_notice("pre", "demote") && *node != '\0' &&
+        (stopped == NULL || stopped[strspn(stopped, " ")] == '\0'))
+        fast_await_assessment(ocf);
     if (fast_take_turn(ocf))
         return notify(ocf);
-    demotion_find_successor(node);
     if (is_notice("pre", "promote") && self != NULL && *node != '\0' &&
         strcmp(node, self) != 0)
         followers_tell(ocf, false);

@@ -11,7 +11,7 @@
 #include "agents/database/marks.h"
 #include "agents/database/pooler.h"
 
-enum { PAUSE_MS = 50 };
+enum { PAUSE_MS = 50, SUCCESSOR_MS = 600 };
 
 void demotion_find_successor(char node[NODES_NAME_BYTES])
 {
@@ -25,6 +25,16 @@ void demotion_find_successor(char node[NODES_NAME_BYTES])
 static bool is_starting(const char *node)
 {
     return marks_has(getenv("OCF_RESKEY_CRM_meta_notify_start_uname"), node);
+}
+
+/* The rest of the demotion restarts the server. Where nodes share processors or a disk, as virtual
+ * machines do, that would lengthen the clients' wait. */
+static void await_successor(struct failover *failover, const char *node)
+{
+    uint64_t until_ms = ocf_now_ms() + SUCCESSOR_MS;
+
+    while (ocf_now_ms() < until_ms && failover_opens_unaided(failover, node))
+        poll(NULL, 0, PAUSE_MS);
 }
 
 /* True: the demotion is complete. */
@@ -41,8 +51,11 @@ static bool begin_move(struct action *action, const char *node,
     action_limit_progress(action, limit_ms);
     if (fast_is_wanted(action->ocf) && !is_starting(node) &&
         failover_drain(failover, node, &demoted) &&
-        followers_tell(action->ocf, false))
+        followers_tell(action->ocf, false)) {
         failover_hand_over(failover, node);
+        if (!demoted)
+            await_successor(failover, node);
+    }
     return demoted;
 }
 

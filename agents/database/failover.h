@@ -147,6 +147,9 @@ enum failover_result failover_confirm(struct failover *failover);
 bool failover_drain(struct failover *failover, const char *node, bool *demoted);
 void failover_hand_over(struct failover *failover, const char *node);
 
+/* As fitness_opens_unaided. */
+bool failover_opens_unaided(struct failover *failover, const char *node);
+
 /* What the resident process is to do about the lease, and the filter that enforces it. */
 enum failover_order {
     FAILOVER_KEEP = 0, /* as before */

@@ -77,6 +77,14 @@ void failover_hand_over(struct failover *failover, const char *node)
              EAGAIN);
 }
 
+bool failover_opens_unaided(struct failover *failover, const char *node)
+{
+    struct fitness_view view;
+
+    return failover_read_view(failover, &view) == 0 &&
+           fitness_opens_unaided(&view, node);
+}
+
 /* --- Pacemaker's promotion --- */
 
 /* Removes the successor from the record, unless that is `kept`. Returns as a store does;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agents/database/marks.h"
+#include "agents/database/members.h"
 
 static bool is_self(const struct fitness_view *view, size_t i)
 {
@@ -269,4 +270,25 @@ struct fitness_verdict fitness_judge(const struct fitness_view *view,
     }
     health->fitness = fitness_of(view, health);
     return (struct fitness_verdict){.withholds = withholds(view, health)};
+}
+
+bool fitness_opens_unaided(const struct fitness_view *view, const char *node)
+{
+    const struct record *record = &view->record;
+    unsigned others = 0;
+
+    if (record->acks == 0 || strcmp(record_successor(record), node) != 0)
+        return false;
+    for (size_t i = 0; i < record->count; i++) {
+        const struct record_node *other = &record->nodes[i];
+        bool succeeds = strcmp(other->name, node) == 0;
+
+        if (is_self(view, i) || !(succeeds || other->member))
+            continue;
+        if (view->health[i].withdrawn ||
+            view->health[i].state == HEALTH_PRIMARY)
+            return false;
+        others += !succeeds && members_is_awaited(view->policy, other->name);
+    }
+    return others >= record->acks;
 }

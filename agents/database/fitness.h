@@ -40,6 +40,10 @@ struct fitness_view {
 /* For a promoted node that cannot become writable now: whether another one should. */
 bool fitness_gives_way(const struct fitness_view *view);
 
+/* For a primary that has handed over to `node`: whether that is still opening, and needs neither
+ * this node's report for it nor its acknowledgement of the first commit. */
+bool fitness_opens_unaided(const struct fitness_view *view, const char *node);
+
 struct fitness_verdict {
     bool withholds; /* its promotion score */
     bool degraded;  /* a primary has lacked redundancy for too long */

@@ -13,7 +13,7 @@
 #include "agents/database/budget.h"
 #include "agents/database/fast/guard.h"
 
-enum { PAUSE_MS = 2 };
+enum { PAUSE_MS = 2, ASSESSMENT_MS = 1000 };
 
 bool fast_is_wanted(const struct ocf *ocf)
 {
@@ -135,6 +135,14 @@ void fast_tend(const struct ocf *ocf, bool changed)
     pid = callback_start(path, "resident", NULL, -1);
     if (pid < 0 || waitpid(pid, &rc, 0) != pid || rc != 0)
         ocf_log(ocf, LOG_WARNING, "cannot start the resident process");
+}
+
+void fast_await_assessment(const struct ocf *ocf)
+{
+    uint64_t until_ms = ocf_now_ms() + ASSESSMENT_MS;
+
+    while (holder_of(ocf, "assess.lock") != 0 && ocf_now_ms() < until_ms)
+        poll(NULL, 0, 5 * PAUSE_MS);
 }
 
 static void remove_filter(const struct ocf *ocf)

@@ -8,6 +8,7 @@
  *      RUN_DIR/RESOURCE/callback        the parameters for steps (callback.h)
  *      RUN_DIR/RESOURCE/resident.lock   held by the resident process
  *      RUN_DIR/RESOURCE/flow.lock       held by the one action or step that runs
+ *      RUN_DIR/RESOURCE/assess.lock     held while Pacemaker's choice is simulated (simulation.h)
  *
  *   The resident process ends by itself once the parameter is no longer set, and the record
  *   no longer relies on it.
@@ -41,6 +42,10 @@ void fast_insist(const struct ocf *ocf);
 /* After an action on a running server: passes the parameters on, and starts the resident
  * process if necessary. It takes a step if `changed`, or if the parameters have changed. */
 void fast_tend(const struct ocf *ocf, bool changed);
+
+/* Before a planned move, while clients are still served: waits briefly for the simulation that the
+ * change of the configuration has started, and that would take processor time from the move. */
+void fast_await_assessment(const struct ocf *ocf);
 
 /* Before the server starts: removes a filter that was loaded with a saved ruleset. */
 void fast_drop_saved_filter(const struct ocf *ocf);

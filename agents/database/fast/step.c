@@ -351,7 +351,7 @@ int step_assess(struct ocf *ocf)
     struct action action;
 
     alarm((unsigned)((ocf_deadline_ms(ocf) - ocf_now_ms()) / 1000) + 1);
-    /* A move changes the configuration, and needs the processors itself. */
+    fast_lock(ocf, "assess.lock", 0);
     precedence_leave(ASSESS_NICE);
     action_begin(&action, ocf);
     action.store.deadline_ms = ocf_now_ms() + OTHERS_MS;

@@ -152,6 +152,46 @@ static void a_nofailover_standby_neither_offers_nor_outranks(void **state)
     assert_non_null(strstr(view.health[B].why, "update db nofailover="));
 }
 
+static void handed_over_to_b(void)
+{
+    given(SERVING "node b 2 member 1:10\nnode c 2 member 1:10\n");
+    view.self = "a";
+    view.record.ending = true;
+    view.record.ahead_term = 3;
+    strcpy(view.record.ahead, "b");
+    assert_true(fitness_opens_unaided(&view, "b"));
+}
+
+static void an_old_primary_does_not_wait_for_a_successor_that_needs_it(
+    void **state)
+{
+    (void)state;
+    handed_over_to_b();
+    view.record.acks = 0;
+    assert_false(fitness_opens_unaided(&view, "b"));
+    handed_over_to_b();
+    view.record.acks = 2;
+    assert_false(fitness_opens_unaided(&view, "b"));
+    handed_over_to_b();
+    view.health[C] = (struct health){.withdrawn = true};
+    assert_false(fitness_opens_unaided(&view, "b"));
+    handed_over_to_b();
+    policy.nosync = "c";
+    assert_false(fitness_opens_unaided(&view, "b"));
+}
+
+static void an_old_primary_waits_until_its_successor_opens_or_declines(
+    void **state)
+{
+    (void)state;
+    handed_over_to_b();
+    view.health[B].state = HEALTH_PRIMARY;
+    assert_false(fitness_opens_unaided(&view, "b"));
+    handed_over_to_b();
+    view.record.ahead_term = 0;
+    assert_false(fitness_opens_unaided(&view, "b"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -162,6 +202,10 @@ int main(void)
         cmocka_unit_test(a_node_without_data_gives_way_but_not_for_ever),
         cmocka_unit_test(a_node_stays_if_no_other_can_open),
         cmocka_unit_test(a_nofailover_standby_neither_offers_nor_outranks),
+        cmocka_unit_test(
+            an_old_primary_does_not_wait_for_a_successor_that_needs_it),
+        cmocka_unit_test(
+            an_old_primary_waits_until_its_successor_opens_or_declines),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
