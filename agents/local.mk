@@ -73,7 +73,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/failover_fast.c \
 	agents/database/fast/fast.c agents/database/fast/fast.h \
 	agents/database/fast/guard.c agents/database/fast/guard.h \
-	agents/database/fast/precedence.c agents/database/fast/precedence.h \
+	agents/database/fast/priority.c agents/database/fast/priority.h \
 	agents/database/fast/resident.c agents/database/fast/resident.h \
 	agents/database/fast/simulation.c agents/database/fast/simulation.h \
 	agents/database/fast/step.c agents/database/fast/step.h \

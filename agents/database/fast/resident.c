@@ -20,7 +20,7 @@
 #include "agents/common/paths.h"
 #include "agents/database/database.h"
 #include "agents/database/fast/fast.h"
-#include "agents/database/fast/precedence.h"
+#include "agents/database/fast/priority.h"
 #include "agents/database/fast/simulation.h"
 #include "agents/database/fast/step.h"
 #include "lib/buf.h"
@@ -166,7 +166,7 @@ static struct ctl *send_with_key(const struct ocf *ocf, const char *command)
     buf_printf(&text, "*2\r\n$%zu\r\n%s\r\n$%zu\r\n%s\r\n", strlen(command),
                command, strlen(key), key);
     /* Each renewal passes through the voters. */
-    precedence_offer(ctl_socket(ctl));
+    priority_offer(ctl_socket(ctl));
     send(ctl_socket(ctl), text.data, text.len, MSG_NOSIGNAL);
     buf_free(&text);
     return ctl;
@@ -345,8 +345,7 @@ static void subscribe(struct resident *resident)
 static void on_event(struct resident *resident)
 {
     char bytes[4096];
-    ssize_t len =
-        precedence_read(resident->fds[EVENTS].fd, bytes, sizeof bytes);
+    ssize_t len = priority_read(resident->fds[EVENTS].fd, bytes, sizeof bytes);
 
     if (len > 0 && bytes[0] != '-') {
         want(&resident->step, 0);
@@ -459,7 +458,7 @@ static void serve(const struct ocf *ocf, const sigset_t *signals)
     fast_path(ocf, "callback", resident.callback);
     open_sources(&resident, signals);
     prctl(PR_SET_NAME, "hotwarm-lease");
-    precedence_take();
+    priority_take();
     while (is_needed(&resident)) {
         if (resident.lease_due_ms <= ocf_now_ms())
             tend_lease(&resident);

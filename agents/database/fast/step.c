@@ -12,7 +12,7 @@
 #include "agents/database/details.h"
 #include "agents/database/events.h"
 #include "agents/database/fast/fast.h"
-#include "agents/database/fast/precedence.h"
+#include "agents/database/fast/priority.h"
 #include "agents/database/fast/simulation.h"
 #include "agents/database/outcome.h"
 #include "agents/database/state.h"
@@ -325,7 +325,7 @@ int step_run(struct ocf *ocf)
     struct step step = {.facts = 0};
     struct record record = {.term = 0};
 
-    precedence_leave(0);
+    priority_leave(0);
     alarm((unsigned)((ocf_deadline_ms(ocf) - ocf_now_ms()) / 1000) + 1);
     begin(&step, ocf);
     /* Clients or a successor wait for this. So it waits for no other action or server. */
@@ -352,7 +352,7 @@ int step_assess(struct ocf *ocf)
 
     alarm((unsigned)((ocf_deadline_ms(ocf) - ocf_now_ms()) / 1000) + 1);
     fast_lock(ocf, "assess.lock", 0);
-    precedence_leave(ASSESS_NICE);
+    priority_leave(ASSESS_NICE);
     action_begin(&action, ocf);
     action.store.deadline_ms = ocf_now_ms() + OTHERS_MS;
     record_store_group.read(&action.store, &record);

@@ -1,4 +1,4 @@
-#include "agents/database/fast/precedence.h"
+#include "agents/database/fast/priority.h"
 
 #include <fcntl.h>
 #include <sched.h>
@@ -38,13 +38,13 @@ static void give(pid_t pid)
         set_nice(pid, FIRST_NICE);
 }
 
-void precedence_take(void)
+void priority_take(void)
 {
     give(getpid());
     mlockall(MCL_CURRENT | MCL_ONFAULT);
 }
 
-void precedence_leave(int nice)
+void priority_leave(int nice)
 {
     setsid();
     if (nice != 0)
@@ -56,12 +56,12 @@ static void pass_credentials(int socket, int on)
     setsockopt(socket, SOL_SOCKET, SO_PASSCRED, &on, sizeof on);
 }
 
-void precedence_offer(int socket)
+void priority_offer(int socket)
 {
     pass_credentials(socket, 1);
 }
 
-ssize_t precedence_read(int socket, void *bytes, size_t size)
+ssize_t priority_read(int socket, void *bytes, size_t size)
 {
     struct ucred writer;
     _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof writer)];
