@@ -29,12 +29,17 @@ static bool is_starting(const char *node)
 
 /* The rest of the demotion restarts the server. Where nodes share processors or a disk, as virtual
  * machines do, that would lengthen the clients' wait. */
-static void await_successor(struct failover *failover, const char *node)
+static void await_successor(struct action *action, const char *node)
 {
     uint64_t until_ms = ocf_now_ms() + SUCCESSOR_MS;
+    uint64_t deadline_ms = action->store.deadline_ms;
 
-    while (ocf_now_ms() < until_ms && failover_opens_unaided(failover, node))
+    if (until_ms < deadline_ms)
+        action->store.deadline_ms = until_ms;
+    while (ocf_now_ms() + PAUSE_MS < until_ms &&
+           failover_opens_unaided(&action->failover, node))
         poll(NULL, 0, PAUSE_MS);
+    action->store.deadline_ms = deadline_ms;
 }
 
 /* True: the demotion is complete. */
@@ -54,7 +59,7 @@ static bool begin_move(struct action *action, const char *node,
         followers_tell(action->ocf, false)) {
         failover_hand_over(failover, node);
         if (!demoted)
-            await_successor(failover, node);
+            await_successor(action, node);
     }
     return demoted;
 }

@@ -272,6 +272,16 @@ struct fitness_verdict fitness_judge(const struct fitness_view *view,
     return (struct fitness_verdict){.withholds = withholds(view, health)};
 }
 
+/* Whether a standby has reported a position that counts, or is likely to do so at once. */
+static bool reports_soon(const struct fitness_view *view, size_t i)
+{
+    const struct record_node *node = &view->record.nodes[i];
+
+    return !node->unconfirmed && !node->truncated && !node->diverged &&
+           (record_is_final(&view->record, node) ||
+            view->health[i].state == HEALTH_STREAMING);
+}
+
 bool fitness_opens_unaided(const struct fitness_view *view, const char *node)
 {
     const struct record *record = &view->record;
@@ -286,7 +296,8 @@ bool fitness_opens_unaided(const struct fitness_view *view, const char *node)
         if (is_self(view, i) || !(succeeds || other->member))
             continue;
         if (view->health[i].withdrawn ||
-            view->health[i].state == HEALTH_PRIMARY)
+            view->health[i].state == HEALTH_PRIMARY ||
+            (!succeeds && record->ending && !reports_soon(view, i)))
             return false;
         others += !succeeds && members_is_awaited(view->policy, other->name);
     }

@@ -43,7 +43,7 @@ void fast_insist(const struct ocf *ocf);
  * process if necessary. It takes a step if `changed`, or if the parameters have changed. */
 void fast_tend(const struct ocf *ocf, bool changed);
 
-/* Before a planned move, while clients are still served: waits briefly for the simulation that the
+/* Before a planned move: waits briefly for the simulation that the
  * change of the configuration has started, and that would take processor time from the move. */
 void fast_await_assessment(const struct ocf *ocf);
 

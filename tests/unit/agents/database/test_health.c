@@ -178,6 +178,12 @@ static void an_old_primary_does_not_wait_for_a_successor_that_needs_it(
     handed_over_to_b();
     policy.nosync = "c";
     assert_false(fitness_opens_unaided(&view, "b"));
+    handed_over_to_b();
+    view.health[C].state = HEALTH_BUSY;
+    assert_false(fitness_opens_unaided(&view, "b"));
+    handed_over_to_b();
+    view.record.nodes[C].unconfirmed = true;
+    assert_false(fitness_opens_unaided(&view, "b"));
 }
 
 static void an_old_primary_waits_until_its_successor_opens_or_declines(
@@ -185,6 +191,9 @@ static void an_old_primary_waits_until_its_successor_opens_or_declines(
 {
     (void)state;
     handed_over_to_b();
+    view.record.nodes[C].final = true;
+    view.health[C].state = HEALTH_WAITING;
+    assert_true(fitness_opens_unaided(&view, "b"));
     view.health[B].state = HEALTH_PRIMARY;
     assert_false(fitness_opens_unaided(&view, "b"));
     handed_over_to_b();
