@@ -339,7 +339,7 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
     if (ocf_is_probe(ocf))
         return program.promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
     if (!program.promoted && fast_is_wanted(ocf))
-        fast_be_interruptible();
+        fast_be_interruptible(true);
     action_begin(&action, ocf);
     halt_note_question(ocf);
     result = program.promoted

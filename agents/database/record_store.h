@@ -10,7 +10,7 @@
  *   it. health.h has the keys of each node's health.
  *
  *   With `publishes`, each change is announced on the channel that has the record's key as
- *   its name.
+ *   its name. The message is RECORD_STORE_ENDING while the primary's term is ending.
  *
  *   Every node has to write, so the group is a hot one, with all its replicas promoted.
  *
@@ -24,6 +24,8 @@
 #include "agents/database/inventory.h"
 #include "lib/ctl.h"
 #include "lib/ocf.h"
+
+#define RECORD_STORE_ENDING "ending"
 
 enum { RECORD_STORE_PATH_BYTES = 256, RECORD_STORE_WHY_BYTES = 256 };
 

@@ -95,9 +95,9 @@ static void give_turn(int signal)
 }
 
 /* Other holders of the lock ignore this signal. */
-void fast_be_interruptible(void)
+void fast_be_interruptible(bool is)
 {
-    signal(PROGRAM_INTERRUPT, give_turn);
+    signal(PROGRAM_INTERRUPT, is ? give_turn : SIG_DFL);
 }
 
 void fast_interrupt(const struct ocf *ocf)

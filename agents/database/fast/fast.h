@@ -31,9 +31,9 @@ bool fast_lock(const struct ocf *ocf, const char *name, uint64_t until_ms);
 /* Before an action that may be left out: waits for a step. False: it is still at work. */
 bool fast_take_turn(const struct ocf *ocf);
 
-/* For a standby's monitor, which may wait for a silent primary: from now on, fast_interrupt
- * ends it at once, with success. */
-void fast_be_interruptible(void);
+/* For a standby's monitor or step, which may wait for a silent primary: while it is, fast_interrupt
+ * or the resident process ends it at once, with success. */
+void fast_be_interruptible(bool is);
 void fast_interrupt(const struct ocf *ocf);
 
 /* Before any other action: kills a step that does not end in time. */

@@ -23,6 +23,7 @@
 #include "agents/database/fast/priority.h"
 #include "agents/database/fast/simulation.h"
 #include "agents/database/fast/step.h"
+#include "agents/database/record_store.h"
 #include "lib/buf.h"
 #include "lib/ctl.h"
 
@@ -87,6 +88,14 @@ static void close_source(struct resident *resident, enum source source)
     if (resident->fds[source].fd >= 0)
         close(resident->fds[source].fd);
     resident->fds[source].fd = -1;
+}
+
+/* A standby's step may be waiting for the primary that has fallen silent. Other steps ignore this. */
+static void hurry(struct resident *resident)
+{
+    if (resident->step.pid > 0)
+        kill(resident->step.pid, PROGRAM_INTERRUPT);
+    want(&resident->step, 0);
 }
 
 /* --- the lease --- */
@@ -186,7 +195,7 @@ static void watch(struct resident *resident)
     if (grant.held) {
         resident->taken = true;
         resident->lease_due_ms = ocf_now_ms() + turn_ms + 2 * ms;
-        want(&resident->step, 0);
+        hurry(resident);
     } else if (grant.wait_ms > overdue_ms) {
         resident->lease_due_ms = ocf_now_ms() + grant.wait_ms - overdue_ms;
     } else {
@@ -344,10 +353,13 @@ static void subscribe(struct resident *resident)
 /* A group without a majority refuses the subscription. */
 static void on_event(struct resident *resident)
 {
+    static const char ending[] = "\n" RECORD_STORE_ENDING "\r";
     char bytes[4096];
     ssize_t len = priority_read(resident->fds[EVENTS].fd, bytes, sizeof bytes);
 
-    if (len > 0 && bytes[0] != '-') {
+    if (len > 0 && memmem(bytes, (size_t)len, ending, strlen(ending)) != NULL) {
+        hurry(resident);
+    } else if (len > 0 && bytes[0] != '-') {
         want(&resident->step, 0);
     } else if (len >= 0 || errno != EAGAIN) {
         ctl_close(resident->events);

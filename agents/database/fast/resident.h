@@ -3,7 +3,8 @@
  * WHAT
  *   It carries out the last order of a step (step.h), and starts the next step when the record
  *   changes, the lease is won or lost, the server ends, an action signals it, or Pacemaker's
- *   configuration changes what it may do. It never waits for a step.
+ *   configuration changes what it may do. It never waits for a step, and ends a standby's
+ *   routine step when a failover begins.
  *
  * INVARIANTS (tests/cluster/fast)
  *   The filter admits clients only under a lease that has not lapsed since before a step read

@@ -304,6 +304,14 @@ static bool is_awaited(const struct step *step, const struct record *record)
             own == (record->ending ? STATE_STANDBY : STATE_DETACHED));
 }
 
+/* Such a step does what a standby's monitor does, and gives way as that does. */
+static bool is_routine(const struct step *step, const struct record *record)
+{
+    return !step->lease.taken && !record->ending &&
+           state_of(record, record_get(record, step->action.self)) ==
+               STATE_STANDBY;
+}
+
 static bool take_turn(const struct step *step, const struct record *record)
 {
     const struct ocf *ocf = step->action.ocf;
@@ -328,11 +336,14 @@ int step_run(struct ocf *ocf)
     priority_leave(0);
     alarm((unsigned)((ocf_deadline_ms(ocf) - ocf_now_ms()) / 1000) + 1);
     begin(&step, ocf);
+    /* The record may change between the read and the answer. */
+    fast_be_interruptible(!step.lease.taken);
     /* Clients or a successor wait for this. So it waits for no other action or server. */
     if (find_order(&step, &record) &&
         (step.order.order == FAILOVER_BARRED ||
          (step.order.order == FAILOVER_HOLD && record_is_leased(&record))))
         say(&step.order, sizeof step.order);
+    fast_be_interruptible(is_routine(&step, &record));
     if (take_turn(&step, &record)) {
         run_with_turn(&step, &record);
     } else {
