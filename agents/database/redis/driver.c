@@ -37,8 +37,10 @@ static int demote(void *context)
         !redis_replication_stop(redis->conn))
         return redis_session_fail(redis, "cannot make the server read-only");
     /* Otherwise clients would stay connected to a read-only server. */
-    if (was_primary && !REDIS_COMMAND(redis->conn, "CLIENT", "KILL", "TYPE",
-                                      "normal", "SKIPME", "yes"))
+    if (was_primary &&
+        (!REDIS_COMMAND(redis->conn, "CLIENT", "KILL", "TYPE", "normal",
+                        "SKIPME", "yes") ||
+         !REDIS_COMMAND(redis->conn, "CLIENT", "KILL", "TYPE", "pubsub")))
         return redis_session_fail(redis, "cannot disconnect the clients");
     /* No rewrite may begin now: an AOF that changes after a stop counts as foreign. */
     if (strcmp(ocf_action_name(redis->ocf), "stop") == 0 &&
