@@ -101,6 +101,10 @@ struct driver {
      * again. */
     int (*demote)(void *context);
 
+    /* After `demote` has returned EINPROGRESS in a failover: disconnects clients whose locks keep
+     * the server from applying. False: there were none. May be NULL. */
+    bool (*unblock)(void *context);
+
     /* Before a planned demotion: does what shortens it, while clients are still served. It
      * sets no reason. May be NULL. */
     void (*flush)(void *context);

@@ -207,13 +207,40 @@ enum failover_result failover_release(struct failover *failover)
 
 /* --- demotion --- */
 
+/* Then no standby may open before this one has reported: it may have the only copy of a write. */
+static bool is_primary_lost(struct failover *failover, bool ending)
+{
+    const struct record_node *primary;
+    struct record record;
+
+    if (failover_read_record(failover, &record) != 0 ||
+        !(ending || record.ending))
+        return false;
+    primary = record_get(&record, record.primary);
+    return primary != NULL && strcmp(primary->name, failover->self) != 0 &&
+           !record_is_final(&record, primary) &&
+           (record_awaits_lease(&record) ||
+            !failover->is_online(failover->online_context, primary->name));
+}
+
+static int isolate(struct failover *failover, bool ending)
+{
+    const struct driver *driver = failover->driver;
+    int rc = driver->demote(failover->driver_context);
+
+    return rc == EINPROGRESS && driver->unblock != NULL &&
+                   is_primary_lost(failover, ending) &&
+                   driver->unblock(failover->driver_context)
+               ? driver->demote(failover->driver_context)
+               : rc;
+}
+
 enum failover_result failover_report(struct failover *failover, bool ending,
                                      bool copied)
 {
     struct record old, record;
     struct driver_status status;
-    int rc = failover->driver->demote(failover->driver_context);
-
+    int rc = isolate(failover, ending);
     struct provenance_data data = {.copied = false};
     enum failover_result result;
 

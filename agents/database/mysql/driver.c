@@ -187,6 +187,19 @@ static int demote(void *context)
     return 0;
 }
 
+/* The server does not say who holds the lock. */
+static bool unblock(void *context)
+{
+    struct mysql_session *session = context;
+
+    if (mysql_session_connect(session) != 0 || !is_blocked(session->conn))
+        return false;
+    ocf_log(session->ocf, LOG_WARNING,
+            "a lock keeps this standby from applying writes that the failover "
+            "waits for: disconnecting its clients");
+    return mysql_clients_kill(session->conn, MYSQL_CLIENTS_ALL);
+}
+
 /* --- replication --- */
 
 /* Makes `node` the source. On success, the current row is that of mysql_source_query. */
@@ -483,6 +496,7 @@ static int promote(void *context, uint64_t term)
 const struct driver mysql_driver = {.status = status,
                                     .describe = mysql_describe,
                                     .demote = demote,
+                                    .unblock = unblock,
                                     .follow = follow,
                                     .fetch = fetch,
                                     .rebuild = rebuild,
