@@ -50,9 +50,13 @@ struct resolver_query resolver_ask(const char *host)
         return query;
     query.pid = fork();
     query.fd = ends[0];
-    if (query.pid == 0)
+    if (query.pid == 0) {
+        /* Whoever reads it waits for its end, also if the parent is killed. */
+        if (ends[1] != STDOUT_FILENO)
+            close(STDOUT_FILENO);
         _exit(!look_up(host, 0, list) ||
               write(ends[1], list, strlen(list)) < 0);
+    }
     close(ends[1]);
     if (query.pid < 0)
         close(ends[0]);

@@ -397,6 +397,8 @@ int program_signal(const struct ocf *ocf, const char *signal)
 {
     char line[64];
 
+    sigaction(PROGRAM_INTERRUPT, &(struct sigaction){.sa_handler = SIG_DFL},
+              NULL);
     snprintf(line, sizeof line, "signal %s\n", signal);
     return tell(ocf, line);
 }

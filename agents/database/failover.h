@@ -177,6 +177,8 @@ struct failover_lease {
     void (*assume_role)(void *context);
     /* Waits a moment for other nodes. False: the step has waited long enough. */
     bool (*pause)(void *context);
+    /* Whether the rest of the step is a standby's monitor, and may be interrupted. May be NULL. */
+    void (*note_routine)(bool is);
     void *context;
 };
 

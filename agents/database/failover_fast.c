@@ -313,6 +313,9 @@ static enum failover_result tend_server(struct failover *failover,
              ? claim(failover, lease, &record)
              : failover_read_record(failover, &record)) != 0)
         return FAILOVER_UNKNOWN;
+    if (lease->note_routine != NULL)
+        lease->note_routine(!promoted && !record.ending &&
+                            !record_is_primary(&record, failover->self));
     /* A takeover that has begun is completed. */
     if (!lease->managed && *record_successor(&record) == '\0')
         return FAILOVER_DONE;

@@ -64,7 +64,7 @@ struct resident {
     /* A streak is a series of leases without a lapse. 0: none. */
     uint64_t streak, streaks, valid_until_ms;
     uint64_t streak_of_step, verified_streak;
-    bool step_had_lapse;
+    bool step_had_lapse, step_had_lease;
 };
 
 static uint64_t earlier(uint64_t a, uint64_t b)
@@ -90,12 +90,19 @@ static void close_source(struct resident *resident, enum source source)
     resident->fds[source].fd = -1;
 }
 
-/* A standby's step may be waiting for the primary that has fallen silent. Other steps ignore this. */
-static void hurry(struct resident *resident)
+/* A standby's step may be waiting for the primary that has fallen silent. A step ignores this
+ * once it has read that it is the primary's, or that the term is ending. */
+static void interrupt_step(const struct resident *resident)
 {
     if (resident->step.pid > 0)
         kill(resident->step.pid, PROGRAM_INTERRUPT);
-    want(&resident->step, 0);
+}
+
+/* The running step does not know of the lease that this node has won. */
+static bool is_step_outdated(const struct resident *resident)
+{
+    return resident->step.pid > 0 && resident->taken &&
+           !resident->step_had_lease;
 }
 
 /* --- the lease --- */
@@ -195,7 +202,7 @@ static void watch(struct resident *resident)
     if (grant.held) {
         resident->taken = true;
         resident->lease_due_ms = ocf_now_ms() + turn_ms + 2 * ms;
-        hurry(resident);
+        want(&resident->step, 0);
     } else if (grant.wait_ms > overdue_ms) {
         resident->lease_due_ms = ocf_now_ms() + grant.wait_ms - overdue_ms;
     } else {
@@ -264,6 +271,7 @@ static void start_step(struct resident *resident)
              resident->guard.why);
     resident->streak_of_step = resident->streak;
     resident->step_had_lapse = resident->lapsed;
+    resident->step_had_lease = resident->taken;
     resident->taken = resident->answered = false;
     start_job(resident, &resident->step, STEP, "step", facts);
 }
@@ -317,7 +325,7 @@ static void on_step(struct resident *resident)
 
     if (read_job(resident, &resident->step, STEP, &order, sizeof order))
         obey(resident, order);
-    else if (!resident->answered)
+    else if (!resident->answered && resident->step.due_ms > ocf_now_ms())
         want_later(&resident->step);
 }
 
@@ -358,7 +366,8 @@ static void on_event(struct resident *resident)
     ssize_t len = priority_read(resident->fds[EVENTS].fd, bytes, sizeof bytes);
 
     if (len > 0 && memmem(bytes, (size_t)len, ending, strlen(ending)) != NULL) {
-        hurry(resident);
+        interrupt_step(resident);
+        want(&resident->step, 0);
     } else if (len > 0 && bytes[0] != '-') {
         want(&resident->step, 0);
     } else if (len >= 0 || errno != EAGAIN) {
@@ -421,6 +430,9 @@ static void await_events(struct resident *resident)
 
     if (resident->step.pid == 0)
         due_ms = earlier(due_ms, resident->step.due_ms);
+    /* A step that has only just begun ignores the signal. */
+    if (is_step_outdated(resident))
+        due_ms = earlier(due_ms, now_ms + TICK_MS);
     if (resident->assess.pid == 0)
         due_ms = earlier(due_ms, resident->assess.due_ms);
     if (resident->events == NULL)
@@ -474,6 +486,8 @@ static void serve(const struct ocf *ocf, const sigset_t *signals)
     while (is_needed(&resident)) {
         if (resident.lease_due_ms <= ocf_now_ms())
             tend_lease(&resident);
+        if (is_step_outdated(&resident))
+            interrupt_step(&resident);
         if (resident.step.pid == 0 && resident.step.due_ms <= ocf_now_ms())
             start_step(&resident);
         if (resident.assess.pid == 0 && resident.assess.due_ms <= ocf_now_ms())

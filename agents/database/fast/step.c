@@ -230,6 +230,7 @@ static void begin(struct step *step, struct ocf *ocf)
         .take = take_lease,
         .assume_role = assume_role,
         .pause = pause_for_others,
+        .note_routine = fast_be_interruptible,
         .context = step};
 }
 
@@ -304,14 +305,6 @@ static bool is_awaited(const struct step *step, const struct record *record)
             own == (record->ending ? STATE_STANDBY : STATE_DETACHED));
 }
 
-/* Such a step does what a standby's monitor does, and gives way as that does. */
-static bool is_routine(const struct step *step, const struct record *record)
-{
-    return !step->lease.taken && !record->ending &&
-           state_of(record, record_get(record, step->action.self)) ==
-               STATE_STANDBY;
-}
-
 static bool take_turn(const struct step *step, const struct record *record)
 {
     const struct ocf *ocf = step->action.ocf;
@@ -343,7 +336,8 @@ int step_run(struct ocf *ocf)
         (step.order.order == FAILOVER_BARRED ||
          (step.order.order == FAILOVER_HOLD && record_is_leased(&record))))
         say(&step.order, sizeof step.order);
-    fast_be_interruptible(is_routine(&step, &record));
+    if (record.ending || record_is_primary(&record, step.action.self))
+        fast_be_interruptible(false);
     if (take_turn(&step, &record)) {
         run_with_turn(&step, &record);
     } else {
