@@ -207,20 +207,20 @@ enum failover_result failover_release(struct failover *failover)
 
 /* --- demotion --- */
 
-/* Then no standby may open before this one has reported: it may have the only copy of a write. */
+/* Then this standby may have the only copy of a write, and the others wait for its report. */
 static bool is_primary_lost(struct failover *failover, bool ending)
 {
+    struct fitness_view view;
+    const struct record *record = &view.record;
     const struct record_node *primary;
-    struct record record;
 
-    if (failover_read_record(failover, &record) != 0 ||
-        !(ending || record.ending))
+    if (failover_read_view(failover, &view) != 0 || !(ending || record->ending))
         return false;
-    primary = record_get(&record, record.primary);
+    primary = record_get(record, record->primary);
     return primary != NULL && strcmp(primary->name, failover->self) != 0 &&
-           !record_is_final(&record, primary) &&
-           (record_awaits_lease(&record) ||
-            !failover->is_online(failover->online_context, primary->name));
+           !record_is_final(record, primary) &&
+           (record_awaits_lease(record) ||
+            view.health[primary - record->nodes].withdrawn);
 }
 
 static int isolate(struct failover *failover, bool ending)

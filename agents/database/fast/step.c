@@ -236,6 +236,12 @@ static void begin(struct step *step, struct ocf *ocf)
 
 /* --- the step --- */
 
+static bool is_reported(const struct step *step, const struct record *record)
+{
+    return state_of(record, record_get(record, step->action.self)) !=
+           STATE_STANDBY;
+}
+
 /* False: the followers may still have the primary's role by mistake. */
 static bool work(struct step *step, const struct record *record, bool promoted)
 {
@@ -254,6 +260,8 @@ static bool work(struct step *step, const struct record *record, bool promoted)
     if (!step->lease.managed && failover->state == HEALTH_UNKNOWN)
         return result == FAILOVER_DONE;
     step->order.again = result == FAILOVER_UNKNOWN || failover->followed ||
+                        (record->ending && result == FAILOVER_WAITS &&
+                         !is_reported(step, record)) ||
                         (failover->goes_ahead && result != FAILOVER_DONE);
     /* Before the notes, which may wait for the group. */
     if (failover->writable)
