@@ -82,7 +82,9 @@ static bool is_stuck(const struct group *group, const json_t *member)
         (strstr(reason, strerror(ETIMEDOUT)) != NULL ||
          strstr(reason, strerror(EHOSTUNREACH)) != NULL))
         return true;
-    if (cluster_serves(group->cluster, group->resource, node) &&
+    /* An address that follows is started on the standbys too. */
+    if (cluster_parameter(group->resource, "follows")[0] == '\0' &&
+        cluster_serves(group->cluster, group->resource, node) &&
         !tree_get_flag(member, "serves"))
         return true;
     return lines_has_word(
