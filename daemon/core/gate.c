@@ -65,6 +65,17 @@ static void gate_replace(struct core *core)
     core->gate.replaced = true;
 }
 
+/* In a hot group, only this replica's absence has revoked its promotion. */
+static void gate_on_revoked(struct core *core)
+{
+    if (core->machine.promotions.exclusive) {
+        gate_replace(core);
+    } else {
+        core->gate.token = 0;
+        core->gate.resumes = true;
+    }
+}
+
 void gate_on_applied(struct core *core, const struct entry *entry)
 {
     struct gate *gate = &core->gate;
@@ -73,7 +84,7 @@ void gate_on_applied(struct core *core, const struct entry *entry)
         return;
     if (gate->token != 0 &&
         !promotions_valid(&core->machine.promotions, gate->token))
-        gate_replace(core);
+        gate_on_revoked(core);
 }
 
 void gate_on_result(struct core *core, const struct entry *entry,
@@ -114,7 +125,7 @@ void gate_on_installed(struct core *core)
     if (core->pending.count == 0)
         gate->busy = false;
     if (gate->token != 0 && (!ours || own->token != gate->token))
-        gate_replace(core);
+        gate_on_revoked(core);
     if (gate->token != 0 || !ours || gate->busy)
         return;
     if (gate->wanted)

@@ -6,17 +6,18 @@
  *
  *      CORE_PROMOTE -> wanted -> PROMOTE entry applied -> open (token)
  *      CORE_DEMOTE  -> closed at once -> DEMOTE entry, when it can be
- *      another PROMOTE applied (warm), snapshot without us -> closed, replaced
+ *      token revoked, by an entry or a snapshot -> closed; warm: replaced, hot: resumes
  *
  *   A replaced one has closed by itself: Pacemaker may go on to believe in it for
  *   ever, for its executor tells a monitor's result only when it changes, and that
  *   one message can be lost where two halves of a cluster meet. So it is not
  *   offered (score.h) until Pacemaker has demoted it, which says that it knows.
  *
- *   A promotion ends with its run, when Corosync is lost. Pacemaker has not demoted the
- *   replica, and would restart all that depends on it if it had to promote it again. So
- *   the next run *resumes*: it proposes a PROMOTE by itself. In a warm group it does so
- *   only if no other replica was promoted meanwhile; else it is replaced.
+ *   A promotion ends with its run, when Corosync is lost, and in a hot group also while the
+ *   others miss the replica (revoke.h). Pacemaker has not demoted the replica, and would
+ *   restart all that depends on it if it had to promote it again. So the replica *resumes*:
+ *   it proposes a PROMOTE by itself. In a warm group it does so only if no other replica
+ *   was promoted meanwhile; else it is replaced.
  *
  *   One PROMOTE or DEMOTE of ours is out at a time. A PROMOTE is proposed once
  *   and forwarded under one number, so it never stands in the log twice.

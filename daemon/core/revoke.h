@@ -5,7 +5,7 @@
  *   CPG does not list the run that was promoted any more, the leader proposes
  *   the DEMOTE in its place. What that replica still forwards under its token is
  *   refused from that place in the order on; if it comes back it finds its gate
- *   closed, and Pacemaker promotes it again.
+ *   closed, and needs a new promotion (gate.h).
  *
  *   In a warm group the next PROMOTE does this.
  *
