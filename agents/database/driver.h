@@ -101,8 +101,9 @@ struct driver {
      * again. */
     int (*demote)(void *context);
 
-    /* After `demote` has returned EINPROGRESS in a failover: disconnects clients whose locks keep
-     * the server from applying. False: there were none. May be NULL. */
+    /* After `demote` has returned EINPROGRESS in a failover, or on the node that is promoted:
+     * disconnects clients whose locks keep the server from applying. False: there were none.
+     * May be NULL. */
     bool (*unblock)(void *context);
 
     /* Before a planned demotion: does what shortens it, while clients are still served. It

@@ -229,7 +229,7 @@ static int isolate(struct failover *failover, bool ending)
     int rc = driver->demote(failover->driver_context);
 
     return rc == EINPROGRESS && driver->unblock != NULL &&
-                   is_primary_lost(failover, ending) &&
+                   (failover->chosen || is_primary_lost(failover, ending)) &&
                    driver->unblock(failover->driver_context)
                ? driver->demote(failover->driver_context)
                : rc;

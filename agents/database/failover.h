@@ -106,6 +106,7 @@ struct failover {
     bool goes_ahead; /* within a promotion that is not Pacemaker's */
     bool gives_up;   /* that promotion cannot succeed */
     bool confirms;   /* within failover_confirm */
+    bool chosen;     /* Pacemaker promotes this node */
 };
 
 enum failover_result {

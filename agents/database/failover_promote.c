@@ -159,8 +159,10 @@ enum failover_result failover_promote_reported(struct failover *failover)
 
 enum failover_result failover_promote(struct failover *failover)
 {
-    enum failover_result result = failover_demote(failover, true);
+    enum failover_result result;
 
+    failover->chosen = true;
+    result = failover_demote(failover, true);
     return result == FAILOVER_DONE ? failover_promote_reported(failover)
                                    : result;
 }

@@ -195,7 +195,7 @@ static bool unblock(void *context)
     if (mysql_session_connect(session) != 0 || !is_blocked(session->conn))
         return false;
     ocf_log(session->ocf, LOG_WARNING,
-            "a lock keeps this standby from applying writes that the failover "
+            "a lock keeps this standby from applying writes that a promotion "
             "waits for: disconnecting its clients");
     return mysql_clients_kill(session->conn, MYSQL_CLIENTS_ALL);
 }
