@@ -258,6 +258,22 @@ bool redis_conn_config_each(struct redis_conn *conn,
     return true;
 }
 
+bool redis_conn_acl_each(struct redis_conn *conn,
+                         void (*visit)(void *context, const char *line),
+                         void *context)
+{
+    struct redisReply *reply = execute(conn, REDIS_ARGV("ACL", "LIST"));
+
+    if (reply == NULL)
+        return false;
+    for (size_t i = 0; i < reply->elements; i++) {
+        if (reply->element[i]->str != NULL)
+            visit(context, reply->element[i]->str);
+    }
+    freeReplyObject(reply);
+    return true;
+}
+
 const char *redis_conn_error(const struct redis_conn *conn)
 {
     return conn->error;

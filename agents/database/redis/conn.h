@@ -80,6 +80,11 @@ bool redis_conn_config_each(struct redis_conn *conn,
                                           const char *value),
                             void *context);
 
+/* ACL LIST: visits each account's line. */
+bool redis_conn_acl_each(struct redis_conn *conn,
+                         void (*visit)(void *context, const char *line),
+                         void *context);
+
 /* The message and the class of the last error. */
 const char *redis_conn_error(const struct redis_conn *conn);
 enum redis_failure redis_conn_failure(const struct redis_conn *conn);

@@ -85,6 +85,27 @@ static void add_configured(void *settings, const char *name, const char *rest)
     buf_free(&value);
 }
 
+static void add_account(void *accounts, const char *line)
+{
+    static const char *const own[] = {"user hotwarm-*", NULL};
+
+    if (!settings_match(own, line))
+        buf_printf(accounts, "%s\n", line);
+}
+
+/* Redis does not replicate them. They are one setting, so that a missing one is a difference. */
+static void add_accounts(struct redis_conn *conn, struct settings *settings)
+{
+    struct buf accounts = {0};
+    bool listed = redis_conn_acl_each(conn, add_account, &accounts);
+
+    buf_u8(&accounts, 0);
+    if (listed)
+        settings_add(settings, "accounts", (const char *)accounts.data, false);
+    explicit_bzero(accounts.data, accounts.len);
+    buf_free(&accounts);
+}
+
 static void add_settings(const struct redis_session *redis,
                          struct settings *settings)
 {
@@ -92,6 +113,7 @@ static void add_settings(const struct redis_session *redis,
 
     if (!redis_conn_config_each(redis->conn, add_running, settings))
         return;
+    add_accounts(redis->conn, settings);
     settings->has_files = redis_config_each(redis_paths_config(redis->ocf),
                                             add_configured, settings, why) == 0;
     if (!settings->has_files)
