@@ -199,7 +199,7 @@ static const char *why_not_ready(const struct place *at)
     return NULL;
 }
 
-/* A new copy does not help a standby that cannot connect. */
+/* A new copy does not help a standby that cannot connect, or whose source is silent. */
 static void set_stalled(const struct place *at)
 {
     const char *why = why_or(at, "replication is stopped"),
@@ -209,6 +209,8 @@ static void set_stalled(const struct place *at)
     if (cut != NULL &&
         sscanf(cut, "cannot connect to %127s port %7[0-9]", host, port) == 2)
         diagnose_set(at->member, MEMBER_CUT_OFF, why, host, port);
+    else if (strstr(why, "no data received from ") != NULL)
+        diagnose_set(at->member, MEMBER_NOT_REPLICATING, why);
     else
         diagnose_set(at->member, MEMBER_STALLED, why, at->view->name, at->node);
 }
