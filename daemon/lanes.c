@@ -439,8 +439,7 @@ void lanes_begin(struct lanes *lanes, qb_loop_t *loop, uint32_t node)
                                                   .none = on_none,
                                                   .deaf = on_deaf,
                                                   .context = lanes};
-    lanes->timer =
-        (struct clock_timer){.loop = loop, .fire = on_timer, .context = lanes};
+    lanes->timer = (struct clock_timer){.fire = on_timer, .context = lanes};
     laneio_begin(&lanes->laneio, loop);
 }
 

@@ -285,8 +285,7 @@ static void connect_sides(struct hotwarmd *d)
                               .lost = on_supervisor_lost,
                               .tls = on_tls_files,
                               .context = d};
-    d->timer =
-        (struct clock_timer){.loop = d->loop, .fire = on_timer, .context = d};
+    d->timer = (struct clock_timer){.fire = on_timer, .context = d};
 }
 
 static int start(struct hotwarmd *d, char *error, size_t error_size)
@@ -295,7 +294,12 @@ static int start(struct hotwarmd *d, char *error, size_t error_size)
     qb_loop_signal_handle handle;
     struct core_boot boot;
 
-    int rc = disk_open(&d->disk, group, &boot, error, error_size);
+    int rc = clock_open(d->loop);
+    if (rc != 0) {
+        snprintf(error, error_size, "cannot create a timer: %s", strerror(rc));
+        return rc;
+    }
+    rc = disk_open(&d->disk, group, &boot, error, error_size);
     if (rc == 0)
         rc = ring_open(&d->ring, d->loop, d->options.standalone ? NULL : group,
                        error, error_size);
@@ -308,8 +312,8 @@ static int start(struct hotwarmd *d, char *error, size_t error_size)
     rc = frontend_open(&d->frontend, d->loop, error, error_size);
     if (rc != 0)
         return rc;
-    lease_service_open(&d->leases, d->loop, &d->frontend, &d->ring);
-    rc = watch_open(&d->watch, d->loop, &d->frontend, &d->ring);
+    lease_service_open(&d->leases, &d->frontend, &d->ring);
+    rc = watch_open(&d->watch, &d->frontend, &d->ring);
     if (rc != 0) {
         snprintf(error, error_size, "cannot start a thread: %s", strerror(rc));
         return rc;

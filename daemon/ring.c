@@ -235,8 +235,8 @@ static int ring_join(struct ring *ring, uint32_t *node, char *error,
         *node = joiner->node;
         ring->quorumio = joiner->quorumio;
         ring->cpgio = joiner->cpgio;
-        quorumio_attach(ring->quorumio, ring->rejoin.loop);
-        cpgio_attach(ring->cpgio, ring->rejoin.loop);
+        quorumio_attach(ring->quorumio, ring->loop);
+        cpgio_attach(ring->cpgio, ring->loop);
     } else {
         snprintf(error, error_size, "%s", joiner->error);
         explain_corosync(rc, error, error_size);
@@ -294,13 +294,13 @@ int ring_open(struct ring *ring, qb_loop_t *loop, const char *group,
         ring->node = 1;
         return rc;
     }
-    ring->pace =
-        (struct clock_timer){.loop = loop, .fire = on_pace, .context = ring};
+    ring->pace = (struct clock_timer){.fire = on_pace, .context = ring};
     ring->lanes.events =
         (struct lanes_events){on_lane, on_say, on_rerouted, ring};
     ring->group = group;
+    ring->loop = loop;
     ring->rejoin = (struct clock_timer){
-        .loop = loop, .due_ns = UINT64_MAX, .fire = on_rejoin, .context = ring};
+        .due_ns = UINT64_MAX, .fire = on_rejoin, .context = ring};
     joiner_run(ring_make_joiner(ring));
     rc = ring_join(ring, &ring->node, error, error_size);
     if (rc == 0)
@@ -373,10 +373,8 @@ void ring_close(struct ring *ring)
 {
     lanes_close(&ring->lanes);
     ring_leave(ring);
-    if (ring->pace.loop != NULL) {
-        clock_timer_stop(&ring->pace);
-        clock_timer_stop(&ring->rejoin);
-    }
+    clock_timer_stop(&ring->pace);
+    clock_timer_stop(&ring->rejoin);
     while (ring->held != NULL) {
         struct ring_held *held = ring->held;
         ring->held = held->next;

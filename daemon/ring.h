@@ -43,6 +43,7 @@ struct ring {
     uint32_t node; /* this node's id */
     const char *group;
     struct cpgio *cpgio; /* NULL while Corosync is away */
+    qb_loop_t *loop;
     struct clock_timer rejoin;
     struct joiner *joiner;     /* NULL: no attempt is under way */
     struct loopback *loopback; /* one's own messages that do not take CPG */

@@ -97,7 +97,7 @@ static void on_command(void *context, uint64_t request,
     settle(service);
 }
 
-void lease_service_open(struct lease_service *service, qb_loop_t *loop,
+void lease_service_open(struct lease_service *service,
                         struct frontend *frontend, struct ring *ring)
 {
     service->frontend = frontend;
@@ -106,8 +106,7 @@ void lease_service_open(struct lease_service *service, qb_loop_t *loop,
                                                 on_present, service};
     service->lease.self = ring->node;
     service->lease.started_ms = monotonic_ms();
-    service->timer =
-        (struct clock_timer){.loop = loop, .fire = settle, .context = service};
+    service->timer = (struct clock_timer){.fire = settle, .context = service};
     frontend->lease = on_command;
     frontend->lease_context = service;
     ring->lease = on_lane;

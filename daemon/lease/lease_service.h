@@ -28,7 +28,7 @@ struct lease_service {
 };
 
 /* `frontend` and `ring` must be open. Registers with both. */
-void lease_service_open(struct lease_service *service, qb_loop_t *loop,
+void lease_service_open(struct lease_service *service,
                         struct frontend *frontend, struct ring *ring);
 void lease_service_close(struct lease_service *service);
 

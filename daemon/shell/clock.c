@@ -1,6 +1,17 @@
 #include "daemon/shell/clock.h"
 
+#include <errno.h>
+#include <poll.h>
+#include <sys/timerfd.h>
 #include <time.h>
+#include <unistd.h>
+
+/* One descriptor serves all timers. libqb's own ones spin during their last millisecond. */
+static struct {
+    int fd;
+    uint64_t armed_ns; /* when it becomes readable; UINT64_MAX: never */
+    struct clock_timer *timers;
+} wakeup = {.fd = -1, .armed_ns = UINT64_MAX};
 
 uint64_t clock_monotonic_ns(void)
 {
@@ -18,45 +29,67 @@ uint64_t clock_wall_ms(void)
     return (uint64_t)now.tv_sec * 1000u + (uint64_t)now.tv_nsec / 1000000u;
 }
 
-static void clock_start(struct clock_timer *timer);
-
 /* A time that moves away (every message from the leader moves one) costs
  * nothing until the old one comes. */
-static void on_timer(void *data)
+static void wake_by(uint64_t due_ns)
 {
-    struct clock_timer *timer = data;
+    if (due_ns >= wakeup.armed_ns)
+        return;
+    uint64_t now = clock_monotonic_ns();
+    uint64_t in_ns = due_ns > now ? due_ns - now : 1;
+    struct itimerspec in = {.it_value = {(time_t)(in_ns / 1000000000u),
+                                         (long)(in_ns % 1000000000u)}};
 
-    timer->running = false;
-    if (timer->due_ns <= clock_monotonic_ns())
-        timer->fire(timer->context);
-    else
-        clock_start(timer);
+    wakeup.armed_ns = due_ns;
+    timerfd_settime(wakeup.fd, 0, &in, NULL);
 }
 
-static void clock_start(struct clock_timer *timer)
+static int32_t on_wakeup(int32_t fd, int32_t events, void *context)
 {
-    uint64_t now = clock_monotonic_ns();
+    struct clock_timer *timer;
+    uint64_t count, next_ns = UINT64_MAX;
 
-    if (timer->due_ns == UINT64_MAX)
-        return;
-    if (timer->running && timer->runs_ns <= timer->due_ns)
-        return;
-    clock_timer_stop(timer);
-    uint64_t in_ns = timer->due_ns > now ? timer->due_ns - now : 1;
-    timer->runs_ns = now + in_ns;
-    timer->running = qb_loop_timer_add(timer->loop, QB_LOOP_MED, in_ns, timer,
-                                       on_timer, &timer->handle) == 0;
+    (void)events, (void)context;
+    if (read(fd, &count, sizeof count) != sizeof count)
+        return 0;
+    wakeup.armed_ns = 0; /* it is armed once, below */
+    for (timer = wakeup.timers; timer != NULL; timer = timer->next) {
+        if (timer->running && timer->due_ns <= clock_monotonic_ns()) {
+            timer->running = false;
+            timer->fire(timer->context);
+        }
+    }
+    for (timer = wakeup.timers; timer != NULL; timer = timer->next) {
+        if (timer->running && timer->due_ns < next_ns)
+            next_ns = timer->due_ns;
+    }
+    wakeup.armed_ns = UINT64_MAX;
+    wake_by(next_ns);
+    return 0;
+}
+
+int clock_open(qb_loop_t *loop)
+{
+    wakeup.fd = timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC);
+    if (wakeup.fd < 0)
+        return errno;
+    return -qb_loop_poll_add(loop, QB_LOOP_MED, wakeup.fd, POLLIN, NULL,
+                             on_wakeup);
 }
 
 void clock_timer_set(struct clock_timer *timer, uint64_t due_ns)
 {
+    if (!timer->listed) {
+        timer->listed = true;
+        timer->next = wakeup.timers;
+        wakeup.timers = timer;
+    }
     timer->due_ns = due_ns;
-    clock_start(timer);
+    timer->running = true;
+    wake_by(due_ns);
 }
 
 void clock_timer_stop(struct clock_timer *timer)
 {
-    if (timer->running)
-        qb_loop_timer_del(timer->loop, timer->handle);
     timer->running = false;
 }

@@ -1,4 +1,4 @@
-/* clock: the time that the core is told, and the one timer that it asks for.
+/* clock: the time that the core is told, and timers that fire often.
  *
  * NOT HERE
  *   The group's clock, which moves with entries: daemon/core/entry.h.
@@ -14,14 +14,16 @@
 uint64_t clock_monotonic_ns(void);
 uint64_t clock_wall_ms(void);
 
+/* Once, before any timer is set. Returns 0 or an errno. */
+int clock_open(qb_loop_t *loop);
+
+/* Its owner sets `fire` and `context`. Once set, it stays in place as long as the loop runs. */
 struct clock_timer {
-    qb_loop_t *loop;
-    qb_loop_timer_handle handle;
-    bool running;
-    uint64_t runs_ns; /* when the loop's timer fires */
-    uint64_t due_ns;  /* when `fire` is wanted; UINT64_MAX: never */
     void (*fire)(void *context);
     void *context;
+    uint64_t due_ns; /* when `fire` is wanted; UINT64_MAX: never */
+    bool running, listed;
+    struct clock_timer *next;
 };
 
 /* Replaces the time for which `fire` is wanted. It may fire late, never early. */

@@ -115,6 +115,8 @@ static const char *const calls[] = {
     "poll",
     "ppoll",
     "time",
+    "timerfd_create",
+    "timerfd_settime",
     /* clients, Corosync, syslog, the supervisor: sockets that are there, or Unix
      * ones (below) */
     "accept4",

@@ -298,7 +298,7 @@ static bool on_control(void *context, uint64_t request,
 
 /* ---- start and end ---- */
 
-int watch_open(struct watch *watch, qb_loop_t *loop, struct frontend *frontend,
+int watch_open(struct watch *watch, struct frontend *frontend,
                struct ring *ring)
 {
     const struct options *options = frontend->options;
@@ -309,8 +309,7 @@ int watch_open(struct watch *watch, qb_loop_t *loop, struct frontend *frontend,
     watch->frontend = frontend;
     watch->ring = ring;
     watch->logs = !journal && !options->standalone;
-    watch->timer =
-        (struct clock_timer){.loop = loop, .fire = on_timer, .context = watch};
+    watch->timer = (struct clock_timer){.fire = on_timer, .context = watch};
     watch->outage =
         (struct outage){.mode = options->mode,
                         .node = ring->node,

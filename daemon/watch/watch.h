@@ -46,7 +46,7 @@ struct watch {
 
 /* `frontend` and `ring` must be open. Registers with both for reports and surveys. 0 or
  * errno. */
-int watch_open(struct watch *watch, qb_loop_t *loop, struct frontend *frontend,
+int watch_open(struct watch *watch, struct frontend *frontend,
                struct ring *ring);
 
 /* After that event's step, before server_flush. */
