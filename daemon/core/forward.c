@@ -127,6 +127,7 @@ void forward_on_forward(struct core *core, const struct message *message)
 {
     struct cursor cursor = cursor_make(message->body, message->body_len);
     struct entry entry = {.origin = message->sender, .run = message->run};
+    const struct peer *sender = peers_find(&core->peers, &message->sender);
 
     if (core_is_me(core, &message->sender)) {
         core->forward.flight = false;
@@ -140,6 +141,10 @@ void forward_on_forward(struct core *core, const struct message *message)
         entry.token = cursor_u64(&cursor);
         entry.payload = cursor_blob(&cursor, &length);
         if (cursor.bad || !forward_carries(kind))
+            return;
+        /* It would be revoked at once, and renewed at once. */
+        if (kind == ENTRY_PROMOTE && core->options.mode == CORE_HOT &&
+            (sender == NULL || !sender->present))
             return;
         entry.kind = (enum entry_kind)kind;
         entry.length = (uint32_t)length;

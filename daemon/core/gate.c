@@ -5,6 +5,7 @@
 #include "daemon/core/full.h"
 #include "daemon/core/intake.h"
 #include "daemon/core/log.h"
+#include "daemon/core/pending.h"
 #include "daemon/core/rival.h"
 
 static void gate_answer(struct core *core, enum outcome outcome,
@@ -113,6 +114,18 @@ void gate_on_result(struct core *core, const struct entry *entry,
     gate_open(core, entry->seq);
 }
 
+static bool gate_has_pending(const struct core *core)
+{
+    const struct pending *pending;
+
+    for (uint64_t number = pending_first(core);
+         (pending = pending_at(core, number)) != NULL; number++) {
+        if (pending->kind == ENTRY_PROMOTE || pending->kind == ENTRY_DEMOTE)
+            return true;
+    }
+    return false;
+}
+
 void gate_on_installed(struct core *core)
 {
     struct gate *gate = &core->gate;
@@ -120,9 +133,8 @@ void gate_on_installed(struct core *core)
         promotions_of(&core->machine.promotions, &core->uuid);
     bool ours = own != NULL && own->run == core->run;
 
-    /* With nothing of ours unanswered, our PROMOTE or DEMOTE was in what the
-     * snapshot covers. */
-    if (core->pending.count == 0)
+    /* Then our PROMOTE or DEMOTE was in what the snapshot covers. */
+    if (!gate_has_pending(core))
         gate->busy = false;
     if (gate->token != 0 && (!ours || own->token != gate->token))
         gate_on_revoked(core);
@@ -231,6 +243,7 @@ void gate_settle(struct core *core)
     const char *refusal = gate_waits(gate) ? gate_refuses(core) : NULL;
 
     if (refusal != NULL) {
+        gate->replaced = gate->replaced || gate->resumes;
         gate_lose(core);
         gate_answer(core, OUTCOME_REFUSED, refusal);
     }

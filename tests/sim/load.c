@@ -234,7 +234,8 @@ static unsigned promoted_count(const struct world *world)
         /* One that was cut off is lost to Pacemaker's majority. Of one that the
          * log has replaced it does not always hear: here never. */
         count += able(world, node) &&
-                 (node->status.open || node->status.replaced) &&
+                 (node->status.open || node->status.replaced ||
+                  node->status.resuming) &&
                  net_quorate(&world->net, i);
     }
     return count;
@@ -249,6 +250,7 @@ static struct node *best_node(struct world *world)
         struct node *node = &world->nodes[(first + i) % world->count];
         if (able(world, node) && node->status.score > 0 &&
             node->status.quorate && !node->status.promoted &&
+            !node->status.resuming &&
             (best == NULL || node->status.score > best->status.score))
             best = node;
     }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "daemon/core/forward.h"
+#include "daemon/core/pending.h"
 #include "tests/unit/sample.h"
 #include "tests/unit/unit.h"
 
@@ -102,18 +103,6 @@ static void another_promotion_replaces_it(void **state)
     assert_int_equal(held->core.gate.revoke, 0); /* the other's is not ours */
 }
 
-static void a_demotion_by_the_leader_replaces_it(void **state)
-{
-    struct held *held = *state;
-    struct entry entry = {.kind = ENTRY_DEMOTE, .seq = TOKEN + 1};
-
-    promotions_revoke(&held->core.machine.promotions, TOKEN);
-    gate_on_applied(&held->core, &entry);
-    gate_is(held, false, true);
-    is_promoted(held, TOKEN + 2);
-    gate_is(held, true, false);
-}
-
 static void a_snapshot_without_it_replaces_it(void **state)
 {
     struct held *held = *state;
@@ -195,11 +184,14 @@ static void it_was_granted_meanwhile(void **state)
     assert_int_equal(held->core.gate.token, 0);
     held->core.run--;
     held->core.gate.busy = true;
-    held->core.pending.count = 1; /* its result may still come */
+    pending_add(&held->core, ENTRY_PROMOTE, NULL,
+                0); /* its result may still come */
+    pending_add(&held->core, ENTRY_NOOP, NULL, 0);
     gate_on_installed(&held->core);
     assert_int_equal(held->core.gate.token, 0);
-    held->core.pending.count = 0;
+    pending_pop(&held->core);
     gate_on_installed(&held->core);
+    pending_end(&held->core);
     assert_int_equal(held->core.gate.token, TOKEN + 1);
     assert_int_equal(held->effects.count, 1);
     assert_int_equal(held->effects.list[0].outcome, OUTCOME_OK);
@@ -373,13 +365,56 @@ static void a_demotion_ends_the_renewal(void **state)
     log_free(&held->core.log);
 }
 
+/* ---- when a hot group has missed it ---- */
+
+static void is_revoked(struct held *held, bool by_snapshot)
+{
+    struct entry entry = {.kind = ENTRY_DEMOTE, .seq = TOKEN + 1};
+
+    held->core.machine.promotions.exclusive = false;
+    promotions_revoke(&held->core.machine.promotions, TOKEN);
+    if (by_snapshot)
+        gate_on_installed(&held->core);
+    else
+        gate_on_applied(&held->core, &entry);
+    gate_is(held, false, false);
+    assert_true(is_resuming(held));
+    held->core.run++; /* as has_result expects */
+    follows(held);
+}
+
+static void a_revoked_promotion_is_renewed(void **state)
+{
+    is_revoked(*state, false);
+    assert_true(asks(*state));
+    has_result(*state, OUTCOME_OK);
+    gate_is(*state, true, false);
+}
+
+static void also_after_a_snapshot(void **state)
+{
+    is_revoked(*state, true);
+    assert_true(asks(*state));
+    has_result(*state, OUTCOME_OK);
+    gate_is(*state, true, false);
+}
+
+static void a_renewal_that_is_refused_is_replaced(void **state)
+{
+    struct held *held = *state;
+
+    is_revoked(held, false);
+    config_remove(&held->core.config, &held->core.uuid);
+    assert_false(asks(held));
+    gate_is(held, false, true);
+    log_free(&held->core.log);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(another_promotion_replaces_it, begins,
                                         ends),
-        cmocka_unit_test_setup_teardown(a_demotion_by_the_leader_replaces_it,
-                                        begins, ends),
         cmocka_unit_test_setup_teardown(a_snapshot_without_it_replaces_it,
                                         begins, ends),
         cmocka_unit_test_setup_teardown(
@@ -405,6 +440,11 @@ int main(void)
                                         ends),
         cmocka_unit_test_setup_teardown(a_demotion_ends_the_renewal, begins,
                                         ends),
+        cmocka_unit_test_setup_teardown(a_revoked_promotion_is_renewed, begins,
+                                        ends),
+        cmocka_unit_test_setup_teardown(also_after_a_snapshot, begins, ends),
+        cmocka_unit_test_setup_teardown(a_renewal_that_is_refused_is_replaced,
+                                        begins, ends),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
