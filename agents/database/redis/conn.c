@@ -259,10 +259,10 @@ bool redis_conn_config_each(struct redis_conn *conn,
 }
 
 bool redis_conn_acl_each(struct redis_conn *conn,
-                         void (*visit)(void *context, const char *line),
+                         void (*visit)(void *context, const char *name),
                          void *context)
 {
-    struct redisReply *reply = execute(conn, REDIS_ARGV("ACL", "LIST"));
+    struct redisReply *reply = execute(conn, REDIS_ARGV("ACL", "USERS"));
 
     if (reply == NULL)
         return false;

@@ -80,9 +80,9 @@ bool redis_conn_config_each(struct redis_conn *conn,
                                           const char *value),
                             void *context);
 
-/* ACL LIST: visits each account's line. */
+/* ACL USERS: visits each account's name, in order. */
 bool redis_conn_acl_each(struct redis_conn *conn,
-                         void (*visit)(void *context, const char *line),
+                         void (*visit)(void *context, const char *name),
                          void *context);
 
 /* The message and the class of the last error. */

@@ -85,25 +85,27 @@ static void add_configured(void *settings, const char *name, const char *rest)
     buf_free(&value);
 }
 
-static void add_account(void *accounts, const char *line)
+static void add_account(void *context, const char *name)
 {
-    static const char *const own[] = {"user hotwarm-*", NULL};
+    static const char *const own[] = {"hotwarm-agent", "hotwarm-standby-*",
+                                      NULL};
+    struct buf *names = context;
 
-    if (!settings_match(own, line))
-        buf_printf(accounts, "%s\n", line);
+    if (!settings_match(own, name))
+        buf_printf(names, "%s%s", names->len > 0 ? " " : "", name);
 }
 
-/* Redis does not replicate them. They are one setting, so that a missing one is a difference. */
+/* Redis does not replicate them. Their rules are left out: equal ones are listed differently by
+ * each server. */
 static void add_accounts(struct redis_conn *conn, struct settings *settings)
 {
-    struct buf accounts = {0};
-    bool listed = redis_conn_acl_each(conn, add_account, &accounts);
+    struct buf names = {0};
+    bool listed = redis_conn_acl_each(conn, add_account, &names);
 
-    buf_u8(&accounts, 0);
+    buf_u8(&names, 0);
     if (listed)
-        settings_add(settings, "accounts", (const char *)accounts.data, false);
-    explicit_bzero(accounts.data, accounts.len);
-    buf_free(&accounts);
+        settings_add(settings, "accounts", (const char *)names.data, true);
+    buf_free(&names);
 }
 
 static void add_settings(const struct redis_session *redis,
