@@ -287,6 +287,8 @@ static void obey(struct resident *resident, struct step_order order)
 {
     const struct step_order *last = &resident->order;
 
+    if (order.applying)
+        resident->step.pause_ms = earlier(resident->step.pause_ms, SETTLED_MS);
     if (order.again)
         want_later(&resident->step);
     if (order.final && !order.again)

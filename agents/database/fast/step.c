@@ -259,9 +259,10 @@ static bool work(struct step *step, const struct record *record, bool promoted)
         result = failover_step(failover, promoted, &step->lease);
     if (!step->lease.managed && failover->state == HEALTH_UNKNOWN)
         return result == FAILOVER_DONE;
+    step->order.applying = record->ending && result == FAILOVER_WAITS &&
+                           !is_reported(step, record);
     step->order.again = result == FAILOVER_UNKNOWN || failover->followed ||
-                        (record->ending && result == FAILOVER_WAITS &&
-                         !is_reported(step, record)) ||
+                        step->order.applying ||
                         (failover->goes_ahead && result != FAILOVER_DONE);
     /* Before the notes, which may wait for the group. */
     if (failover->writable)

@@ -33,9 +33,10 @@ enum step_fact {
 
 struct step_order {
     enum failover_order order;
-    bool wanted; /* failover=fast */
-    bool final;  /* the step has done its work, and has counted a lapse */
-    bool again;  /* another one is needed soon */
+    bool wanted;   /* failover=fast */
+    bool final;    /* the step has done its work, and has counted a lapse */
+    bool again;    /* another one is needed soon */
+    bool applying; /* because the standby has a backlog, which is no error */
     uint64_t term, lease_ms;
     pid_t server;
     char scope[GUARD_SCOPE_BYTES];
