@@ -6,6 +6,7 @@
 #include <syslog.h>
 
 #include "agents/common/followers.h"
+#include "agents/database/events.h"
 #include "agents/database/fast/fast.h"
 #include "agents/database/halt.h"
 #include "agents/database/marks.h"
@@ -57,6 +58,8 @@ static bool begin_move(struct action *action, const char *node,
     if (fast_is_wanted(action->ocf) && !is_starting(node) &&
         failover_drain(failover, node, &demoted) &&
         followers_tell(action->ocf, false)) {
+        /* The successor would take the move for a failure. */
+        events_note_demotion(action, FAILOVER_DONE);
         failover_hand_over(failover, node);
         if (!demoted)
             await_successor(action, node);
