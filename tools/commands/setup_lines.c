@@ -48,12 +48,14 @@ static const char *top_of(const json_t *step)
     return tree_get_text(step, tree_has(step, "clone") ? "clone" : "id");
 }
 
-/* Each line of pcs takes effect at once, so a resource must not start before its locations exist. */
+/* Each line of pcs takes effect at once, so a resource must not start before its constraints exist.
+ * An address that has started elsewhere would draw the primary to its node. */
 static bool starts_late(const json_t *steps, const json_t *resource)
 {
     TREE_EACH (step, steps, NULL) {
         if (tree_is(resource, "kind", "resource") &&
-            tree_is(step, "kind", "rsc_location") &&
+            (tree_is(step, "kind", "rsc_location") ||
+             tree_is(step, "kind", "rsc_colocation")) &&
             strcmp(value_of(step, "rsc"), top_of(resource)) == 0)
             return true;
     }
