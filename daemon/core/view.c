@@ -566,6 +566,8 @@ void view_explain(struct core *core)
     else if (core->transfer.active && transfer_is_damaged(core))
         core->why =
             "this replica received a damaged snapshot, and asks for it again";
+    else if (core->gate.resumes && core->role == CORE_ROLE_FOLLOWER)
+        core->why = "this replica is renewing its promotion";
     else
         core->why = core->role == CORE_ROLE_LEADER ? lead_lacks(core) : "";
 }

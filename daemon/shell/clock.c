@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <sys/timerfd.h>
 #include <time.h>
 #include <unistd.h>
@@ -11,7 +12,7 @@ static struct {
     int fd;
     uint64_t armed_ns; /* when it becomes readable; UINT64_MAX: never */
     struct clock_timer *timers;
-} wakeup = {.fd = -1, .armed_ns = UINT64_MAX};
+} wakeup = {.fd = -1};
 
 uint64_t clock_monotonic_ns(void)
 {
@@ -41,7 +42,8 @@ static void wake_by(uint64_t due_ns)
                                          (long)(in_ns % 1000000000u)}};
 
     wakeup.armed_ns = due_ns;
-    timerfd_settime(wakeup.fd, 0, &in, NULL);
+    if (timerfd_settime(wakeup.fd, 0, &in, NULL) != 0)
+        abort();
 }
 
 static int32_t on_wakeup(int32_t fd, int32_t events, void *context)
@@ -70,6 +72,10 @@ static int32_t on_wakeup(int32_t fd, int32_t events, void *context)
 
 int clock_open(qb_loop_t *loop)
 {
+    if (wakeup.fd >= 0)
+        close(wakeup.fd);
+    wakeup.timers = NULL;
+    wakeup.armed_ns = UINT64_MAX;
     wakeup.fd = timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC);
     if (wakeup.fd < 0)
         return errno;

@@ -14,7 +14,7 @@
 uint64_t clock_monotonic_ns(void);
 uint64_t clock_wall_ms(void);
 
-/* Once, before any timer is set. Returns 0 or an errno. */
+/* Before any timer is set. It forgets the timers of an earlier loop. Returns 0 or an errno. */
 int clock_open(qb_loop_t *loop);
 
 /* Its owner sets `fire` and `context`. Once set, it stays in place as long as the loop runs. */

@@ -316,6 +316,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     int helper[2];
 
     fuzz_check(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, helper) == 0);
+    fuzz_check(clock_open(world.loop) == 0);
     lanes->laneio.fd = helper[1];
     lanes->events = (struct lanes_events){on_deliver, on_say, NULL, &world};
     lanes_begin(lanes, world.loop, NODE);

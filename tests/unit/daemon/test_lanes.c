@@ -125,6 +125,7 @@ static void setup(struct fixture *f)
 
     memset(f, 0, sizeof *f);
     f->loop = qb_loop_create();
+    assert_int_equal(clock_open(f->loop), 0);
     for (unsigned i = 0; i < NODES; i++) {
         struct node *node = &f->nodes[i];
         assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, pair), 0);

@@ -89,6 +89,24 @@ static void none_is_taken_while_the_lead_or_the_voters_change(void **state)
     core_close(core);
 }
 
+static void a_hot_group_promotes_only_who_is_present(void **state)
+{
+    struct core *core = follow_start();
+    struct core_member listed[] = {{1, 100}, {2, 200}, {3, 300}};
+
+    (void)state;
+    follow_leads(core);
+    core->options.mode = CORE_HOT;
+    uint64_t last = log_last(&core->log).seq;
+    peers_set_members(&core->peers, listed, 2);
+    forwards(core, core->view.epoch, 1, ENTRY_PROMOTE, 0);
+    assert_int_equal(log_last(&core->log).seq, last + 1);
+    peers_set_members(&core->peers, listed, 3);
+    forwards(core, core->view.epoch, 1, ENTRY_PROMOTE, 0);
+    assert_int_equal(log_last(&core->log).seq, last + 2);
+    core_close(core);
+}
+
 /* An entry of the leader; with a number, a write of this replica's run. */
 static void hears_own(struct core *core, uint64_t epoch, uint64_t number)
 {
@@ -223,6 +241,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_writes_and_offices_are_taken),
         cmocka_unit_test(each_number_is_taken_once),
+        cmocka_unit_test(a_hot_group_promotes_only_who_is_present),
         cmocka_unit_test(none_is_taken_while_the_lead_or_the_voters_change),
         cmocka_unit_test(a_lost_forward_of_the_next_run_is_sent_again),
         cmocka_unit_test(later_writes_do_not_put_off_a_lost_one),
