@@ -275,8 +275,6 @@ static int set_source(struct pgsql_session *session, const char *node)
         return pgsql_unready_follow(session->ocf, &session->paths, conninfo) !=
                OCF_SUCCESS;
     pgsql_slots_follow(session, node);
-    if (strcmp(ocf_text(session->ocf, PGSQL_FAILOVER), "fast") == 0)
-        pgsql_start_add_sparse_wal(&session->paths);
     return clear_cluster_name(session) &&
                    pgsql_session_set(session, "primary_conninfo", conninfo) &&
                    pgsql_session_reload(session)
@@ -353,6 +351,8 @@ static int follow(void *context, const char *node)
     pgsql_copy_drop(session->ocf, &session->paths);
     if (session->unready)
         return set_source(session, node);
+    if (strcmp(ocf_text(session->ocf, PGSQL_FAILOVER), "fast") == 0)
+        pgsql_start_add_sparse_wal(&session->paths);
     if (ocf_given(session->ocf, PGSQL_RESTORE) &&
         !pgsql_session_set(session, "restore_command",
                            ocf_text(session->ocf, PGSQL_RESTORE)))
