@@ -38,6 +38,7 @@ enum {
     AGAIN_MS = 100, /* doubles while steps ask for another one */
     SETTLED_MS =
         1000, /* the same for Pacemaker, while this node is no candidate */
+    FOLLOW_MS = 250,
     GIVE_UP_MS = 1000, /* after a lapse */
     IDLE_MS = 60000,
     CONNECT_MS = 100
@@ -65,6 +66,7 @@ struct resident {
     uint64_t streak, streaks, valid_until_ms;
     uint64_t streak_of_step, verified_streak;
     bool step_had_lapse, step_had_lease;
+    bool ending; /* was announced during the step */
 };
 
 static uint64_t earlier(uint64_t a, uint64_t b)
@@ -272,7 +274,7 @@ static void start_step(struct resident *resident)
     resident->streak_of_step = resident->streak;
     resident->step_had_lapse = resident->lapsed;
     resident->step_had_lease = resident->taken;
-    resident->taken = resident->answered = false;
+    resident->taken = resident->answered = resident->ending = false;
     start_job(resident, &resident->step, STEP, "step", facts);
 }
 
@@ -291,6 +293,9 @@ static void obey(struct resident *resident, struct step_order order)
         resident->step.pause_ms = earlier(resident->step.pause_ms, SETTLED_MS);
     if (order.again)
         want_later(&resident->step);
+    /* Its own changes of the record would start the next step while commits wait for the standby. */
+    if (order.followed && !resident->ending && !resident->taken)
+        resident->step.due_ms = ocf_now_ms() + FOLLOW_MS;
     if (order.final && !order.again)
         resident->step.pause_ms = AGAIN_MS;
     if (order.final) {
@@ -368,6 +373,7 @@ static void on_event(struct resident *resident)
     ssize_t len = priority_read(resident->fds[EVENTS].fd, bytes, sizeof bytes);
 
     if (len > 0 && memmem(bytes, (size_t)len, ending, strlen(ending)) != NULL) {
+        resident->ending = true;
         interrupt_step(resident);
         want(&resident->step, 0);
     } else if (len > 0 && bytes[0] != '-') {

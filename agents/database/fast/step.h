@@ -36,6 +36,7 @@ struct step_order {
     bool wanted;   /* failover=fast */
     bool final;    /* the step has done its work, and has counted a lapse */
     bool again;    /* another one is needed soon */
+    bool followed; /* the standby is connecting to a primary */
     bool applying; /* because the standby has a backlog, which is no error */
     uint64_t term, lease_ms;
     pid_t server;

@@ -28,7 +28,14 @@
 #include "agents/database/pgsql/sync.h"
 #include "agents/database/pgsql/unready.h"
 
-enum { PAUSE_MS = 5, READERS_MS = 2000, RESTORE_MS = 3000, LEAST_MS = 5000 };
+enum {
+    STANDBY_MS = 400,
+    STANDBY_PAUSE_MS = 25,
+    PAUSE_MS = 5,
+    READERS_MS = 2000,
+    RESTORE_MS = 3000,
+    LEAST_MS = 5000
+};
 
 static int status(void *context, struct driver_status *result)
 {
@@ -569,6 +576,25 @@ static int promote_by_restart(struct pgsql_session *session,
     return 0;
 }
 
+/* In a step, the standbys connect at once, and the first commits wait for that. What is left of
+ * the promotion would compete with them. */
+static void await_standby(struct pgsql_session *session)
+{
+    uint64_t until_ms =
+        budget_within_ms(session->database, BUDGET_WAIT, STANDBY_MS);
+
+    if (strcmp(ocf_action_name(session->ocf), "step") != 0)
+        return;
+    do {
+        poll(NULL, 0, STANDBY_PAUSE_MS);
+    } while (ocf_now_ms() < until_ms &&
+             pgsql_conn_query(
+                 session->conn,
+                 "SELECT count(*) AS n FROM pg_stat_get_wal_senders() "
+                 "WHERE state = 'streaming' AND flush_lsn >= sent_lsn") &&
+             pgsql_conn_number(session->conn, "n") == 0);
+}
+
 static int promote(void *context, uint64_t term)
 {
     struct pgsql_session *session = context;
@@ -602,6 +628,7 @@ static int promote(void *context, uint64_t term)
     if (rc != 0)
         return rc;
     followers_open(session->ocf);
+    await_standby(session);
     pgsql_slots_mark_own(session);
     if (pgsql_start_drop_standby_settings(&session->paths) &&
         !pgsql_session_reload(session))
