@@ -66,7 +66,8 @@ struct resident {
     uint64_t streak, streaks, valid_until_ms;
     uint64_t streak_of_step, verified_streak;
     bool step_had_lapse, step_had_lease;
-    bool ending; /* was announced during the step */
+    bool followed; /* in the last step */
+    bool ending;   /* was announced during the step */
 };
 
 static uint64_t earlier(uint64_t a, uint64_t b)
@@ -294,8 +295,11 @@ static void obey(struct resident *resident, struct step_order order)
     if (order.again)
         want_later(&resident->step);
     /* Its own changes of the record would start the next step while commits wait for the standby. */
-    if (order.followed && !resident->ending && !resident->taken)
+    if (order.followed && !resident->followed && !resident->ending &&
+        !resident->taken)
         resident->step.due_ms = ocf_now_ms() + FOLLOW_MS;
+    if (order.final || order.again)
+        resident->followed = order.followed;
     if (order.final && !order.again)
         resident->step.pause_ms = AGAIN_MS;
     if (order.final) {

@@ -259,7 +259,7 @@ static bool work(struct step *step, const struct record *record, bool promoted)
         result = failover_step(failover, promoted, &step->lease);
     if (!step->lease.managed && failover->state == HEALTH_UNKNOWN)
         return result == FAILOVER_DONE;
-    step->order.followed = failover->followed;
+    step->order.followed = failover->followed && result != FAILOVER_BUSY;
     step->order.applying = record->ending && result == FAILOVER_WAITS &&
                            !is_reported(step, record);
     step->order.again = result == FAILOVER_UNKNOWN || failover->followed ||

@@ -577,22 +577,24 @@ static int promote_by_restart(struct pgsql_session *session,
 }
 
 /* In a step, the standbys connect at once, and the first commits wait for that. What is left of
- * the promotion would compete with them. */
+ * the promotion would compete with them. Balancers and poolers are told only after it. */
 static void await_standby(struct pgsql_session *session)
 {
     uint64_t until_ms =
         budget_within_ms(session->database, BUDGET_WAIT, STANDBY_MS);
 
-    if (strcmp(ocf_action_name(session->ocf), "step") != 0)
+    if (strcmp(ocf_action_name(session->ocf), "step") != 0 ||
+        ocf_given(session->ocf, PGSQL_AGENT_PORT) ||
+        ocf_given(session->ocf, PGSQL_RESUME))
         return;
-    do {
+    while (ocf_now_ms() < until_ms &&
+           pgsql_conn_query(
+               session->conn,
+               "SELECT (current_setting('synchronous_standby_names') <> '' AND "
+               "count(*) = 0)::int AS waits FROM pg_stat_get_wal_senders() "
+               "WHERE state = 'streaming' AND flush_lsn >= sent_lsn") &&
+           pgsql_conn_number(session->conn, "waits") == 1)
         poll(NULL, 0, STANDBY_PAUSE_MS);
-    } while (ocf_now_ms() < until_ms &&
-             pgsql_conn_query(
-                 session->conn,
-                 "SELECT count(*) AS n FROM pg_stat_get_wal_senders() "
-                 "WHERE state = 'streaming' AND flush_lsn >= sent_lsn") &&
-             pgsql_conn_number(session->conn, "n") == 0);
 }
 
 static int promote(void *context, uint64_t term)
@@ -621,14 +623,15 @@ static int promote(void *context, uint64_t term)
         pgsql_session_disconnect(session);
         rc = pgsql_session_require_conn(session);
     }
+    restarts = restarts || slots != PGSQL_SLOTS_NOTHING;
     if (rc == 0)
-        rc = restarts || slots != PGSQL_SLOTS_NOTHING
-                 ? promote_by_restart(session, slots)
-                 : promote_in_place(session);
+        rc = restarts ? promote_by_restart(session, slots)
+                      : promote_in_place(session);
     if (rc != 0)
         return rc;
     followers_open(session->ocf);
-    await_standby(session);
+    if (!restarts)
+        await_standby(session);
     pgsql_slots_mark_own(session);
     if (pgsql_start_drop_standby_settings(&session->paths) &&
         !pgsql_session_reload(session))

@@ -78,7 +78,11 @@ static bool drop_setting(const struct pgsql_paths *paths, const char *setting)
 
 void pgsql_start_add_sparse_wal(const struct pgsql_paths *paths)
 {
-    smallfile_append(&paths->dir, PGSQL_PATHS_AUTO_CONF, "\n" SPARSE_WAL);
+    static char text[PGSQL_PATHS_CONF_BYTES];
+
+    smallfile_read(&paths->dir, PGSQL_PATHS_AUTO_CONF, text, sizeof text);
+    if (strstr(text, "\n" SPARSE_WAL) == NULL)
+        smallfile_append(&paths->dir, PGSQL_PATHS_AUTO_CONF, "\n" SPARSE_WAL);
 }
 
 bool pgsql_start_drop_sparse_wal(const struct pgsql_paths *paths)
