@@ -592,7 +592,8 @@ static void await_standby(struct pgsql_session *session)
                session->conn,
                "SELECT (current_setting('synchronous_standby_names') <> '' AND "
                "count(*) = 0)::int AS waits FROM pg_stat_get_wal_senders() "
-               "WHERE state = 'streaming' AND flush_lsn >= sent_lsn") &&
+               "WHERE state = 'streaming' AND flush_lsn >= sent_lsn AND "
+               "flush_lsn > pg_last_wal_replay_lsn()") &&
            pgsql_conn_number(session->conn, "waits") == 1)
         poll(NULL, 0, STANDBY_PAUSE_MS);
 }
