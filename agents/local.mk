@@ -56,6 +56,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/old_data.c agents/database/old_data.h \
 	agents/database/smallfile.c agents/database/smallfile.h \
 	agents/database/startup.c agents/database/startup.h \
+	agents/database/cib.c agents/database/cib.h \
 	agents/database/cluster_secret.c agents/database/cluster_secret.h \
 	agents/database/database.c agents/database/database.h \
 	agents/database/decision.c agents/database/decision.h \

@@ -598,6 +598,8 @@ static int run_notify(struct ocf *ocf)
     if (is_notice("pre", "demote") && *node != '\0' &&
         (stopped == NULL || stopped[strspn(stopped, " ")] == '\0'))
         fast_await_assessment(ocf);
+    if (is_notice("pre", "demote") && self != NULL)
+        demotion_await_probes(ocf, self);
     if (fast_take_turn(ocf))
         return notify(ocf);
     if (is_notice("pre", "promote") && self != NULL && *node != '\0' &&

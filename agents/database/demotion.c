@@ -1,18 +1,20 @@
 #include "agents/database/demotion.h"
 
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 
 #include "agents/common/followers.h"
+#include "agents/database/cib.h"
 #include "agents/database/events.h"
 #include "agents/database/fast/fast.h"
 #include "agents/database/halt.h"
 #include "agents/database/marks.h"
 #include "agents/database/pooler.h"
 
-enum { PAUSE_MS = 50, SUCCESSOR_MS = 600 };
+enum { PAUSE_MS = 50, SUCCESSOR_MS = 600, PROBES_MS = 5000 };
 
 void demotion_find_successor(char node[NODES_NAME_BYTES])
 {
@@ -26,6 +28,28 @@ void demotion_find_successor(char node[NODES_NAME_BYTES])
 static bool is_starting(const char *node)
 {
     return marks_has(getenv("OCF_RESKEY_CRM_meta_notify_start_uname"), node);
+}
+
+#define REPLICAS ".//lrm_resource[@provider='hotwarm'][@type='replica']"
+
+void demotion_await_probes(const struct ocf *ocf, const char *self)
+{
+    uint64_t until_ms = ocf_now_ms() + PROBES_MS,
+             half_ms = ocf_part_ms(ocf, 1, 2);
+    char xpath[NODES_NAME_BYTES + 256];
+
+    if (!is_starting(self) ||
+        !marks_has(getenv("OCF_RESKEY_CRM_meta_notify_demote_uname"), self) ||
+        strchr(self, '\'') != NULL)
+        return;
+    if (half_ms < until_ms)
+        until_ms = half_ms;
+    snprintf(xpath, sizeof xpath,
+             "//node_state[@uname='%s'][" REPLICAS "/lrm_rsc_op][not(" REPLICAS
+             "/lrm_rsc_op[@op-status='-1'])]",
+             self);
+    while (cib_find(xpath, until_ms) == CIB_MISSING)
+        poll(NULL, 0, PAUSE_MS);
 }
 
 /* The rest of the demotion restarts the server. Where nodes share processors or a disk, as virtual

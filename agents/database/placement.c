@@ -1,20 +1,14 @@
 #include "agents/database/placement.h"
 
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "agents/common/launch.h"
 #include "agents/database/budget.h"
+#include "agents/database/cib.h"
 #include "agents/database/marks.h"
 
-enum {
-    ASK_MS = 10000,
-    /* Exit codes of cibadmin and env. */
-    EXIT_DISCONNECTED = 102,
-    EXIT_NO_PROGRAM = 127
-};
+enum { ASK_MS = 10000 };
 
 /* --- the question. Each part is a condition on a <node>. --- */
 
@@ -103,30 +97,17 @@ void placement_xpath(const struct placement *placement, unsigned id,
 static bool is_exempt(const struct database *database,
                       const struct placement *placement, unsigned id)
 {
-    uint64_t until = budget_within_ms(database, BUDGET_RECORD, ASK_MS);
-    uint64_t now = ocf_now_ms();
     struct buf xpath = {0};
-    struct launch launch;
-    int rc;
+    enum cib_answer answer;
 
     placement_xpath(placement, id, &xpath);
-    rc = launch_start(&launch, (char *const *)(const char *const[]){
-                                   "/usr/bin/env", "cibadmin", "--query",
-                                   "--xpath", (const char *)xpath.data, NULL});
+    answer = cib_find((const char *)xpath.data,
+                      budget_within_ms(database, BUDGET_RECORD, ASK_MS));
     buf_free(&xpath);
-    if (rc != 0)
-        return false;
-    launch_poll(&launch, now < until ? (int)(until - now) : 0);
-    launch_end(&launch);
-    if (!launch.ended) {
-        kill(launch.pid, SIGKILL);
-        return false;
-    }
     /* Only Pacemaker sets this variable. */
-    return launch.status == 0 ||
-           (placement->full && getenv("OCF_RESKEY_crm_feature_set") == NULL &&
-            (launch.status == EXIT_DISCONNECTED ||
-             launch.status == EXIT_NO_PROGRAM));
+    return answer == CIB_FOUND ||
+           (answer == CIB_NO_PACEMAKER && placement->full &&
+            getenv("OCF_RESKEY_crm_feature_set") == NULL);
 }
 
 void placement_count(const struct database *database,

@@ -1,0 +1,36 @@
+#include "agents/database/cib.h"
+
+#include <signal.h>
+
+#include "agents/common/launch.h"
+
+/* Exit codes of cibadmin and env. */
+enum { EXIT_DISCONNECTED = 102, EXIT_NO_SUCH = 105, EXIT_NO_PROGRAM = 127 };
+
+enum cib_answer cib_find(const char *xpath, uint64_t until_ms)
+{
+    uint64_t now_ms = ocf_now_ms();
+    struct launch launch;
+
+    if (launch_start(&launch, (char *const *)(const char *const[]){
+                                  "/usr/bin/env", "cibadmin", "--query",
+                                  "--xpath", xpath, NULL}) != 0)
+        return CIB_UNKNOWN;
+    launch_poll(&launch, now_ms < until_ms ? (int)(until_ms - now_ms) : 0);
+    launch_end(&launch);
+    if (!launch.ended) {
+        kill(launch.pid, SIGKILL);
+        return CIB_UNKNOWN;
+    }
+    switch (launch.status) {
+    case 0:
+        return CIB_FOUND;
+    case EXIT_NO_SUCH:
+        return CIB_MISSING;
+    case EXIT_DISCONNECTED:
+    case EXIT_NO_PROGRAM:
+        return CIB_NO_PACEMAKER;
+    default:
+        return CIB_UNKNOWN;
+    }
+}

@@ -1,0 +1,16 @@
+/* cib: asks whether Pacemaker's configuration and status have an element. */
+#ifndef HOTWARM_AGENTS_DATABASE_CIB_H
+#define HOTWARM_AGENTS_DATABASE_CIB_H
+
+#include <stdint.h>
+
+enum cib_answer {
+    CIB_UNKNOWN = 0, /* an error, or no answer by `until_ms` */
+    CIB_FOUND,
+    CIB_MISSING,
+    CIB_NO_PACEMAKER /* it does not run, or is not installed */
+};
+
+enum cib_answer cib_find(const char *xpath, uint64_t until_ms);
+
+#endif
