@@ -599,7 +599,7 @@ static int run_notify(struct ocf *ocf)
         (stopped == NULL || stopped[strspn(stopped, " ")] == '\0'))
         fast_await_assessment(ocf);
     if (is_notice("pre", "demote") && self != NULL)
-        demotion_await_probes(ocf, self);
+        demotion_await_probe(ocf, self);
     if (fast_take_turn(ocf))
         return notify(ocf);
     if (is_notice("pre", "promote") && self != NULL && *node != '\0' &&

@@ -13,8 +13,9 @@
 #include "agents/database/halt.h"
 #include "agents/database/marks.h"
 #include "agents/database/pooler.h"
+#include "lib/buf.h"
 
-enum { PAUSE_MS = 50, SUCCESSOR_MS = 600, PROBES_MS = 5000 };
+enum { PAUSE_MS = 50, SUCCESSOR_MS = 600, PROBE_MS = 5000 };
 
 void demotion_find_successor(char node[NODES_NAME_BYTES])
 {
@@ -30,26 +31,40 @@ static bool is_starting(const char *node)
     return marks_has(getenv("OCF_RESKEY_CRM_meta_notify_start_uname"), node);
 }
 
-#define REPLICAS ".//lrm_resource[@provider='hotwarm'][@type='replica']"
+#define REPLICA                                                                \
+    "//primitive[@type='replica'][.//"                                         \
+    "nvpair[@name='replica_group'][@value='%2$s']]"
+#define HISTORY ".//lrm_resource[@id=" REPLICA "/@id]/lrm_rsc_op"
 
-void demotion_await_probes(const struct ocf *ocf, const char *self)
+void demotion_await_probe(const struct ocf *ocf, const char *self)
 {
-    uint64_t until_ms = ocf_now_ms() + PROBES_MS,
+    const struct database_kind *kind = ocf_kind(ocf);
+    uint64_t until_ms = ocf_now_ms() + PROBE_MS,
              half_ms = ocf_part_ms(ocf, 1, 2);
-    char xpath[NODES_NAME_BYTES + 256];
+    struct program_seen program;
+    struct buf xpath = {0};
 
-    if (!is_starting(self) ||
-        !marks_has(getenv("OCF_RESKEY_CRM_meta_notify_demote_uname"), self) ||
-        strchr(self, '\'') != NULL)
+    if (!is_starting(self) || strchr(self, '\'') != NULL ||
+        !ocf_good(ocf, kind->group_param))
+        return;
+    /* The clients of a server that has ended are waiting. */
+    program_look_briefly(ocf, &program);
+    if (program.state != PROGRAM_RUNS || !program.promoted)
         return;
     if (half_ms < until_ms)
         until_ms = half_ms;
-    snprintf(xpath, sizeof xpath,
-             "//node_state[@uname='%s'][" REPLICAS "/lrm_rsc_op][not(" REPLICAS
-             "/lrm_rsc_op[@op-status='-1'])]",
-             self);
-    while (cib_find(xpath, until_ms) == CIB_MISSING)
+    buf_printf(&xpath,
+               "//node_state[@uname='%1$s'][" REPLICA "][not(" HISTORY
+               ") or " HISTORY "[@op-status='-1']]",
+               self, ocf_text(ocf, kind->group_param));
+    buf_u8(&xpath, 0);
+    while (cib_find((const char *)xpath.data, until_ms) == CIB_FOUND)
         poll(NULL, 0, PAUSE_MS);
+    if (ocf_now_ms() >= until_ms)
+        ocf_log(ocf, LOG_NOTICE,
+                "Pacemaker has not recorded the replica's state in time, and "
+                "may restart the primary");
+    buf_free(&xpath);
 }
 
 /* The rest of the demotion restarts the server. Where nodes share processors or a disk, as virtual

@@ -16,7 +16,7 @@ void demotion_find_successor(char node[NODES_NAME_BYTES]);
 /* In the notification before a demotion. When a cleanup has erased the history of this node's
  * replica, Pacemaker plans to restart the database, and demotes it without waiting for the probe
  * that makes that needless. So this waits for the probe's result, which ends the transition. */
-void demotion_await_probes(const struct ocf *ocf, const char *self);
+void demotion_await_probe(const struct ocf *ocf, const char *self);
 
 /* `runs`: the server's process exists. `limit_ms`: how long to wait for a busy server.
  * FAILOVER_BUSY: it may still take writes. */
