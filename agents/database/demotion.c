@@ -43,6 +43,7 @@ void demotion_await_probe(const struct ocf *ocf, const char *self)
              half_ms = ocf_part_ms(ocf, 1, 2);
     struct program_seen program;
     struct buf xpath = {0};
+    enum cib_answer answer;
 
     if (!is_starting(self) || strchr(self, '\'') != NULL ||
         !ocf_good(ocf, kind->group_param))
@@ -58,9 +59,9 @@ void demotion_await_probe(const struct ocf *ocf, const char *self)
                ") or " HISTORY "[@op-status='-1']]",
                self, ocf_text(ocf, kind->group_param));
     buf_u8(&xpath, 0);
-    while (cib_find((const char *)xpath.data, until_ms) == CIB_FOUND)
+    while ((answer = cib_find((const char *)xpath.data, until_ms)) == CIB_FOUND)
         poll(NULL, 0, PAUSE_MS);
-    if (ocf_now_ms() >= until_ms)
+    if (answer != CIB_MISSING)
         ocf_log(ocf, LOG_NOTICE,
                 "Pacemaker has not recorded the replica's state in time, and "
                 "may restart the primary");
