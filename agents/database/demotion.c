@@ -1,7 +1,6 @@
 #include "agents/database/demotion.h"
 
 #include <poll.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>

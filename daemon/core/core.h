@@ -101,19 +101,18 @@ struct core_options {
     uint64_t
         silence_ns; /* … or this, while a lane joins it with this replica; 0:
                             never (view.h) */
-    uint64_t write_timeout_ns; /* after this a write's client is told
+    uint64_t write_timeout_ns;  /* after this a write's client is told
                                    "unknown", and a read is refused */
-    uint64_t max_memory; /* bytes of data, about, beyond which writes that may
+    uint64_t max_memory;   /* bytes of data, about, beyond which writes that may
                             need more are refused; 0: no limit */
-    size_t batch_bytes;  /* entries per message; a larger one goes alone */
-    size_t
-        snapshot_bytes; /* of log in memory, after which a snapshot is due, or
+    size_t batch_bytes;    /* entries per message; a larger one goes alone */
+    size_t snapshot_bytes; /* of log in memory, after which a snapshot is due, or
                             half of what the keys take */
-    size_t keep_bytes;  /* of it, kept behind a snapshot for laggards, or a
+    size_t keep_bytes;     /* of it, kept behind a snapshot for laggards, or a
                             quarter of what the keys take */
-    size_t ahead_bytes; /* log bytes that may wait for the disk, about */
-    size_t chunk_bytes; /* snapshot bytes per message in a transfer */
-    size_t reply_bytes; /* of commands' replies, and work like them, in one
+    size_t ahead_bytes;    /* log bytes that may wait for the disk, about */
+    size_t chunk_bytes;    /* snapshot bytes per message in a transfer */
+    size_t reply_bytes;    /* of commands' replies, and work like them, in one
                             step, and a last one; others follow in the next */
     bool fencing; /* two voters: a fencing that is confirmed ends waiting */
     uint64_t transfer_rate; /* bytes a second of a snapshot; 0: no limit */
@@ -234,7 +233,7 @@ struct core_event {
             uint64_t line; /* who sent it: commands of one line take effect in
                               their order, and see each other so (order.h); 0:
                               in any */
-            bool hold;     /* another event follows at once: what this one makes
+            bool hold; /* another event follows at once: what this one makes
                           possible is done with that one */
         } client;
         uint64_t request;

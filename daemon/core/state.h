@@ -67,8 +67,8 @@ struct promise {
 };
 
 struct view {
-    uint64_t epoch;     /* the leader's, when there is one; else 0 */
-    struct uuid leader; /* leader, candidate voted for, or none */
+    uint64_t epoch;      /* the leader's, when there is one; else 0 */
+    struct uuid leader;  /* leader, candidate voted for, or none */
     uint64_t leader_run;
     struct core_member leader_member;
     uint64_t heard_ns;    /* when the leader was last heard … */
@@ -116,8 +116,8 @@ struct replicate {
     uint64_t matched_seq;   /* equal to the leader's log up to here */
     uint64_t leader_seq;    /* the end of the leader's log, as heard */
     uint64_t leader_commit; /* LEADER: as others told; abreast.h */
-    bool gap;               /* the leader has entries that we lack */
-    uint64_t fetch_ns;      /* when FETCH may be said (again) */
+    bool gap;             /* the leader has entries that we lack */
+    uint64_t fetch_ns;    /* when FETCH may be said (again) */
     uint64_t differs_seq; /* the lowest place seen to differ from it; 0: none */
     uint64_t ack_seq;     /* the last ACK said in this epoch */
     uint64_t ack_ns;      /* … then */
@@ -167,10 +167,10 @@ struct pending {
     struct waiter *waiter; /* of a blocking pop, until it is answered */
     struct line *line;     /* of its client, until it is answered, or NULL */
     struct barrier_batch before; /* reads that are to see the state before it */
-    bool answered;    /* its client was told "unknown", or has none */
-    bool dropped;     /* it was never sent, and never will be */
-    uint64_t until;   /* the last of those that went out with it, or 0 */
-    uint64_t came_ns; /* its client's command did; 0: it has none */
+    bool answered;         /* its client was told "unknown", or has none */
+    bool dropped;          /* it was never sent, and never will be */
+    uint64_t until;        /* the last of those that went out with it, or 0 */
+    uint64_t came_ns;      /* its client's command did; 0: it has none */
     uint64_t deadline_ns;
     uint64_t sent_at; /* forward.sent_bytes before it was last sent */
 };
@@ -242,7 +242,7 @@ struct barrier {
     uint64_t retry_ns;
     uint64_t since_ns; /* all of `asked` had come by then */
     bool moves;        /* an entry is out that moves time for them */
-    uint64_t more_ns;  /* when to go on with those of `asked` that may be run */
+    uint64_t more_ns; /* when to go on with those of `asked` that may be run */
     struct barrier_batch asked;   /* the reads of that round */
     struct barrier_batch waiting; /* those of the next */
 };
@@ -298,7 +298,7 @@ struct removal {
 
 struct score {
     uint64_t applied_seq; /* a new offer waits until this is applied; 0: none */
-    int value;            /* as Pacemaker was told last */
+    int value; /* as Pacemaker was told last */
     bool offered;
     bool preferred;
     uint64_t since_ns; /* offered without a break */
