@@ -321,6 +321,30 @@ void guard_remove(struct guard *guard)
     guard->scope[0] = '\0';
 }
 
+/* --- a server that shuts down --- */
+
+bool guard_refuse(struct guard *guard, unsigned port)
+{
+    struct buf commands = {0};
+
+    buf_printf(&commands,
+               "add table inet %1$s/logins { flags owner; }\n"
+               "add chain inet %1$s/logins input { type filter hook input "
+               "priority -5; }\n"
+               "add rule inet %1$s/logins input tcp dport %2$u tcp flags & "
+               "(syn | ack) == syn reject with tcp reset\n",
+               guard->table, port);
+    return run(guard, &commands);
+}
+
+void guard_admit(struct guard *guard)
+{
+    struct buf commands = {0};
+
+    buf_printf(&commands, "delete table inet %s/logins", guard->table);
+    run(guard, &commands);
+}
+
 void guard_end(struct guard *guard)
 {
     library.nft_ctx_free(guard->nft);

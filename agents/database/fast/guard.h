@@ -11,12 +11,14 @@
  *   process pauses between the calls. Two timers take turns. No process has to act when they
  *   end.
  *
+ *   A third table, hotwarm_RESOURCE/logins, exists only while a server shuts down (guard_refuse).
+ *
  * INVARIANTS (tests/unit/agents/database/test_guard.c)
  *   No packet is dropped before the first guard_open, or while leases follow each other.
  *   Tables that somebody has removed are back after the next guard_arm.
  *
  * OWNERSHIP
- *   struct guard is the caller's, and begins zeroed. The tables outlive the process.
+ *   struct guard is the caller's, and begins zeroed. The lease's tables outlive the process.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_FAST_GUARD_H
 #define HOTWARM_AGENTS_DATABASE_FAST_GUARD_H
@@ -47,6 +49,12 @@ bool guard_open(struct guard *guard, const char *scope);
 
 /* Also tables that were loaded with a saved ruleset. */
 void guard_remove(struct guard *guard);
+
+/* Resets new connections to `port`, with a table of its own. That lasts until guard_admit, or
+ * until this process and the children that it starts meanwhile have ended. False, for example,
+ * on a kernel before 5.12. */
+bool guard_refuse(struct guard *guard, unsigned port);
+void guard_admit(struct guard *guard);
 
 /* After guard_begin has succeeded. The tables stay as they are. */
 void guard_end(struct guard *guard);

@@ -10,6 +10,7 @@
 #include "agents/database/pgsql/inventory.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/session.h"
+#include "agents/database/pgsql/shutdown.h"
 #include "agents/database/pgsql/slots.h"
 #include "agents/database/pgsql/start.h"
 #include "agents/database/pgsql/status.h"
@@ -54,6 +55,7 @@ static void *enter(const struct database *database)
 
 static void leave(void *context)
 {
+    pgsql_shutdown_admit_logins(context);
     pgsql_session_disconnect(context);
     free(context);
 }

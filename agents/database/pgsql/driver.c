@@ -209,6 +209,7 @@ static int stop_writes(struct pgsql_session *session)
 
     if (session->drained) {
         session->drained = false;
+        pgsql_shutdown_admit_logins(session);
         return pgsql_session_restart(session);
     }
     rc = pgsql_session_attach(session);

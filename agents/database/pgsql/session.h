@@ -30,11 +30,12 @@ struct pgsql_session {
     struct pgsql_paths paths;
     bool found;
     bool unready;
-    bool may_rewind; /* driver.allow_rewind */
-    bool waited;     /* this action has already waited without success */
-    bool has_slots;  /* it has fetched all that the previous primary had */
-    bool flushed;    /* driver.flush */
-    bool drained;    /* driver.drain has shut the server down */
+    bool may_rewind;      /* driver.allow_rewind */
+    bool waited;          /* this action has already waited without success */
+    bool has_slots;       /* it has fetched all that the previous primary had */
+    bool flushed;         /* driver.flush */
+    bool drained;         /* driver.drain has shut the server down */
+    struct guard *logins; /* refused since then; else NULL */
     struct pgsql_conn *conn;
 };
 

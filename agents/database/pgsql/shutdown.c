@@ -3,11 +3,15 @@
 #include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "agents/database/fast/guard.h"
+#include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/script.h"
 #include "agents/database/pgsql/slot_copies.h"
 #include "agents/database/pgsql/status.h"
+#include "lib/mem.h"
 
 enum { PAUSE_MS = 2, STANDBY_MS = 1000 };
 
@@ -95,6 +99,32 @@ static bool has_no_slots(struct pgsql_session *session)
                    "NOT temporary AND NOT " PGSQL_SLOT_OF_AGENT ")");
 }
 
+/* A server that shuts down starts a process for each new connection, only to refuse it after the
+ * TLS handshake, and does not exit before those have. Unless it listens on all addresses, another
+ * program may have the same port. */
+static void refuse_logins(struct pgsql_session *session)
+{
+    struct guard guard = {.exists = false};
+
+    if (strcmp(ocf_text(session->ocf, PGSQL_PGHOST), "*") != 0 ||
+        !guard_begin(&guard, ocf_instance(session->ocf)))
+        return;
+    if (guard_refuse(&guard, (unsigned)ocf_number(session->ocf, PGSQL_PGPORT)))
+        session->logins = mem_copy(&guard, sizeof guard);
+    else
+        guard_end(&guard);
+}
+
+void pgsql_shutdown_admit_logins(struct pgsql_session *session)
+{
+    if (session->logins == NULL)
+        return;
+    guard_admit(session->logins);
+    guard_end(session->logins);
+    free(session->logins);
+    session->logins = NULL;
+}
+
 bool pgsql_shutdown_drain(void *context, const char *node)
 {
     struct pgsql_session *session = context;
@@ -117,6 +147,7 @@ bool pgsql_shutdown_drain(void *context, const char *node)
     }
     pgsql_shutdown_prepare(session);
     session->drained = true;
+    refuse_logins(session);
     done = pgsql_session_shut_down(session) == OCF_SUCCESS;
     pgsql_libpq_set_deadline(
         standby, budget_within_ms(session->database, BUDGET_WAIT, STANDBY_MS));

@@ -16,4 +16,7 @@ void pgsql_shutdown_prepare(struct pgsql_session *session);
 void pgsql_shutdown_flush(void *context);
 bool pgsql_shutdown_drain(void *context, const char *node);
 
+/* After that, before the server starts again and before the session ends. */
+void pgsql_shutdown_admit_logins(struct pgsql_session *session);
+
 #endif

@@ -2,13 +2,16 @@
 #include "agents/database/fast/guard.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
 #include <net/if.h>
 #include <poll.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "tests/unit/unit.h"
@@ -102,6 +105,48 @@ static void tables_of_a_saved_ruleset_are_removed(void **state)
     guard_end(&other);
 }
 
+static bool connects(const struct sockaddr_in *to)
+{
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+    int rc =
+        connect(fd, (const struct sockaddr *)to, sizeof *to) == 0 ? 0 : errno;
+
+    close(fd);
+    assert_true(rc == 0 || rc == ECONNREFUSED);
+    return rc == 0;
+}
+
+static void logins_are_refused_only_while_the_process_lives(void **state)
+{
+    struct sockaddr_in to = {.sin_family = AF_INET,
+                             .sin_port = htons(5433),
+                             .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    int server = socket(AF_INET, SOCK_STREAM, 0),
+        client = socket(AF_INET, SOCK_STREAM, 0);
+    struct guard other = {.exists = false};
+    int accepted, status;
+    char byte;
+
+    (void)state;
+    assert_int_equal(bind(server, (struct sockaddr *)&to, sizeof to), 0);
+    assert_int_equal(listen(server, 16), 0);
+    assert_int_equal(connect(client, (struct sockaddr *)&to, sizeof to), 0);
+    accepted = accept(server, NULL, NULL);
+    assert_true(guard_refuse(&guard, 5433));
+    assert_false(connects(&to));
+    assert_int_equal(write(client, "x", 1), 1);
+    assert_int_equal(read(accepted, &byte, 1), 1);
+    guard_admit(&guard);
+    assert_true(connects(&to));
+    if (fork() == 0) {
+        if (guard_begin(&other, "my:db") && guard_refuse(&other, 5433))
+            raise(SIGKILL);
+        _exit(0);
+    }
+    assert_true(wait(&status) > 0 && WIFSIGNALED(status));
+    assert_true(connects(&to));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -109,6 +154,7 @@ int main(void)
         cmocka_unit_test(a_timer_admits_nobody_until_it_is_granted),
         cmocka_unit_test(removed_tables_return_closed),
         cmocka_unit_test(tables_of_a_saved_ruleset_are_removed),
+        cmocka_unit_test(logins_are_refused_only_while_the_process_lives),
     };
     struct ifreq loopback = {.ifr_name = "lo", .ifr_flags = IFF_UP};
 
