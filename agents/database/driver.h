@@ -118,6 +118,11 @@ struct driver {
     /* Replicates from `node` and acknowledges its writes. Cancels a copy in progress. */
     int (*follow)(void *context, const char *node);
 
+    /* The same, with fewer checks. This action has isolated the server. Since then, the record has
+     * made `node` the primary, with a position that includes the server's. That server may not be
+     * writable yet. May be NULL. */
+    int (*follow_successor)(void *context, const char *node);
+
     /* Replicates from an isolated node up to `until`, then is isolated again. ENODATA: that
      * node's log does not continue these data, so that only a whole copy helps.
      * EINPROGRESS: call again. */

@@ -105,6 +105,7 @@ struct failover {
     const struct failover_lease *step; /* within failover_step; else NULL */
     bool goes_ahead; /* within a promotion that is not Pacemaker's */
     bool gives_up;   /* that promotion cannot succeed */
+    bool lingered;   /* the step has closed, and seen the next term begin */
     bool confirms;   /* within failover_confirm */
     bool chosen;     /* Pacemaker promotes this node */
 };
@@ -178,6 +179,9 @@ struct failover_lease {
     void (*assume_role)(void *context);
     /* Waits a moment for other nodes. False: the step has waited long enough. */
     bool (*pause)(void *context);
+    /* On an isolated standby: waits a moment for another node to replace `primary`. False: long
+     * enough. It orders FAILOVER_IDLE, and tells balancers that `primary` is down. */
+    bool (*linger)(void *context, const char *primary);
     /* Whether the rest of the step is a standby's monitor, and may be interrupted. May be NULL. */
     void (*note_routine)(bool is);
     void *context;

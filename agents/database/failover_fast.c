@@ -302,6 +302,32 @@ static enum failover_result go_ahead(struct failover *failover,
     return result;
 }
 
+/* The successor's first commits wait for a standby. One that follows within the same step need
+ * not connect to its server and isolate it again. */
+static enum failover_result close_and_follow(struct failover *failover,
+                                             const struct failover_lease *lease,
+                                             const struct record *old)
+{
+    enum failover_result result = failover_demote(failover, false);
+    struct record record = *old;
+
+    /* A node with the primary's role has to give up its addresses first. */
+    if (result != FAILOVER_DONE || lease->has_role)
+        return result;
+    while (failover_successor(failover, &record) == FAILOVER_ANOTHER_NODE) {
+        if (!record.ending) {
+            failover->lingered = record.term == old->term + 1;
+            if (lease->note_routine != NULL)
+                lease->note_routine(true);
+            return failover_monitor_standby(failover);
+        }
+        if (!lease->linger(lease->context, old->primary) ||
+            failover_read_record(failover, &record) != 0)
+            break;
+    }
+    return FAILOVER_DONE;
+}
+
 static enum failover_result tend_server(struct failover *failover,
                                         bool promoted,
                                         const struct failover_lease *lease)
@@ -333,7 +359,7 @@ static enum failover_result tend_server(struct failover *failover,
     /* A monitor would first ask about the source, which may be silent. */
     if (record.ending &&
         is_standby(&record, record_get(&record, failover->self)))
-        return failover_demote(failover, false);
+        return close_and_follow(failover, lease, &record);
     return failover_monitor_standby(failover);
 }
 

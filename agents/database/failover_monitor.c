@@ -243,15 +243,20 @@ static bool is_donor(const struct record *record, const char *self)
     return false;
 }
 
+/* `resumes`: as `follow_successor` of driver.h requires. */
 static void start_following(struct failover *failover, const char *node,
-                            enum failover_result *result)
+                            bool resumes, enum failover_result *result)
 {
+    const struct driver *driver = failover->driver;
+
     failover->state = HEALTH_STALLED;
     if (failover->why[0] == '\0')
         snprintf(failover->why, sizeof failover->why, "connecting to %s", node);
     failover->followed = true;
     *result = failover_driver_result(
-        failover, failover->driver->follow(failover->driver_context, node));
+        failover, resumes && driver->follow_successor != NULL
+                      ? driver->follow_successor(failover->driver_context, node)
+                      : driver->follow(failover->driver_context, node));
 }
 
 /* For a member whose source is the primary. */
@@ -264,7 +269,7 @@ static int keep_following(struct failover *failover,
 
     snprintf(failover->why, sizeof failover->why, "%s", status->trouble);
     if (status->stopped && !failover->followed) {
-        start_following(failover, record->primary, result);
+        start_following(failover, record->primary, false, result);
         return 0;
     }
     failover->state = status->trouble[0] != '\0' || status->stopped
@@ -304,7 +309,11 @@ static int join(struct failover *failover, const struct record *record,
                                    &decision.next);
         if (rc != 0)
             return rc;
-        start_following(failover, decision.node, result);
+        start_following(failover, decision.node,
+                        failover->lingered && status->source[0] == '\0' &&
+                            status->position.count > 0 &&
+                            position_has(&record->base, &status->position),
+                        result);
         if (*result == FAILOVER_DONE)
             failover->reads = FAILOVER_READS_GOOD;
     } else if (!record_is_final(record, record_get(record, failover->self))) {

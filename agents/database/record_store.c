@@ -151,9 +151,9 @@ static int exchange(struct record_store_conn *store,
     if (run(store, ARGV("MULTI")) &&
         run(store, ARGV("MSET", store->key, text, store->appendix_key,
                         record_appendix(text))) &&
-        (!publish ||
-         run(store, ARGV("PUBLISH", store->key,
-                         record->ending ? RECORD_STORE_ENDING : "changed"))))
+        (!publish || run(store, ARGV("PUBLISH", store->key,
+                                     record->ending ? RECORD_STORE_ENDING
+                                                    : RECORD_STORE_CHANGED))))
         reply = query(store, ARGV("EXEC"));
     if (reply != NULL) {
         rc = reply->type == REDIS_REPLY_ARRAY ? 0 : EAGAIN;

@@ -26,6 +26,7 @@
 #include "lib/ocf.h"
 
 #define RECORD_STORE_ENDING "ending"
+#define RECORD_STORE_CHANGED "changed"
 
 enum { RECORD_STORE_PATH_BYTES = 256, RECORD_STORE_WHY_BYTES = 256 };
 

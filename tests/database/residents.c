@@ -112,6 +112,16 @@ static bool pause_for_others(void *context)
     return model_chance(8) > 0;
 }
 
+static bool linger(void *context, const char *primary)
+{
+    struct resident *resident = resident_of(context);
+
+    (void)primary;
+    resident->order = FAILOVER_IDLE;
+    resident->guarded = resident->verified = false;
+    return pause_for_others(context);
+}
+
 enum failover_result residents_step(struct node *node)
 {
     struct resident *resident = resident_of(node);
@@ -126,6 +136,7 @@ enum failover_result residents_step(struct node *node)
         .take = take_again,
         .assume_role = assume_role,
         .pause = pause_for_others,
+        .linger = linger,
         .context = node};
     resident->taken = false;
     resident->held_at_step = holder == node;

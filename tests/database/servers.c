@@ -571,6 +571,16 @@ static int follow(void *context, const char *name)
     return 0;
 }
 
+static int follow_successor(void *context, const char *name)
+{
+    const struct database_server *server = context;
+
+    if (server->runs && !server->by_hand &&
+        (server->open || server->source >= 0))
+        breaks("a server follows a successor without having been isolated");
+    return follow(context, name);
+}
+
 static int fetch(void *context, const char *name, const struct position *until)
 {
     struct database_server *server = context;
@@ -738,6 +748,7 @@ const struct driver servers_table = {.status = look,
                                      .drain = drain,
                                      .demote = close_server,
                                      .follow = follow,
+                                     .follow_successor = follow_successor,
                                      .fetch = fetch,
                                      .rebuild = rebuild,
                                      .send_copy = give,

@@ -67,7 +67,7 @@ struct resident {
     uint64_t streak_of_step, verified_streak;
     bool step_had_lapse, step_had_lease;
     bool followed; /* in the last step */
-    bool ending;   /* was announced during the step */
+    bool ending;   /* was announced during the step, and no change since */
 };
 
 static uint64_t earlier(uint64_t a, uint64_t b)
@@ -369,18 +369,26 @@ static void subscribe(struct resident *resident)
         resident->fds[EVENTS].fd = ctl_socket(resident->events);
 }
 
+static bool announces(const char *bytes, size_t len, const char *message)
+{
+    return memmem(bytes, len, message, strlen(message)) != NULL;
+}
+
 /* A group without a majority refuses the subscription. */
 static void on_event(struct resident *resident)
 {
-    static const char ending[] = "\n" RECORD_STORE_ENDING "\r";
     char bytes[4096];
     ssize_t len = priority_read(resident->fds[EVENTS].fd, bytes, sizeof bytes);
 
-    if (len > 0 && memmem(bytes, (size_t)len, ending, strlen(ending)) != NULL) {
+    if (len > 0 &&
+        announces(bytes, (size_t)len, "\n" RECORD_STORE_ENDING "\r")) {
         resident->ending = true;
         interrupt_step(resident);
         want(&resident->step, 0);
     } else if (len > 0 && bytes[0] != '-') {
+        resident->ending =
+            resident->ending &&
+            !announces(bytes, (size_t)len, "\n" RECORD_STORE_CHANGED "\r");
         want(&resident->step, 0);
     } else if (len >= 0 || errno != EAGAIN) {
         ctl_close(resident->events);

@@ -24,7 +24,9 @@ enum {
     OTHERS_MS = 1000,   /* for the other standbys to close */
     TURN_MS = 250,      /* for an action of Pacemaker to end */
     HEALTH_MS = 150000, /* until the next step at least */
+    LINGER_MS = 300,    /* for the successor to begin its term */
     PAUSE_MS = 2,
+    LINGER_PAUSE_MS = 8,
     ANSWER_MS = 200,
     DOUBLINGS = 3,
     ASSESS_NICE = 10,
@@ -40,7 +42,7 @@ struct step {
     struct step_order order;
     unsigned facts;
     const char *guard_trouble;
-    uint64_t others_until_ms;
+    uint64_t others_until_ms, linger_until_ms;
     bool took_lease;
 };
 
@@ -146,6 +148,21 @@ static void say(const void *bytes, size_t len)
         exit(OCF_ERR_GENERIC);
 }
 
+/* Meanwhile the resident process must not compete for the lease. */
+static bool linger(void *context, const char *primary)
+{
+    struct step *step = context;
+
+    if (step->linger_until_ms == 0) {
+        step->linger_until_ms = ocf_now_ms() + LINGER_MS;
+        step->order.order = FAILOVER_IDLE;
+        say(&step->order, sizeof step->order);
+        followers_announce(step->action.ocf, false, primary);
+    }
+    poll(NULL, 0, LINGER_PAUSE_MS);
+    return ocf_now_ms() < step->linger_until_ms;
+}
+
 /* Logs, and keeps for the tool, why the primary has no lease. */
 static void explain(struct step *step, const struct record *record)
 {
@@ -230,6 +247,7 @@ static void begin(struct step *step, struct ocf *ocf)
         .take = take_lease,
         .assume_role = assume_role,
         .pause = pause_for_others,
+        .linger = linger,
         .note_routine = fast_be_interruptible,
         .context = step};
 }

@@ -344,6 +344,18 @@ static int set_source_if_same(struct pgsql_session *session, const char *node)
                : pgsql_session_fail(session, "cannot follow another node");
 }
 
+/* For an isolated server that accepts queries. */
+static int prepare_to_follow(struct pgsql_session *session)
+{
+    if (strcmp(ocf_text(session->ocf, PGSQL_FAILOVER), "fast") == 0)
+        pgsql_start_add_sparse_wal(&session->paths);
+    if (ocf_given(session->ocf, PGSQL_RESTORE) &&
+        !pgsql_session_set(session, "restore_command",
+                           ocf_text(session->ocf, PGSQL_RESTORE)))
+        return pgsql_session_fail(session, "cannot follow another node");
+    return 0;
+}
+
 static int follow(void *context, const char *node)
 {
     struct pgsql_session *session = context;
@@ -359,14 +371,24 @@ static int follow(void *context, const char *node)
     pgsql_copy_drop(session->ocf, &session->paths);
     if (session->unready)
         return set_source(session, node);
-    if (strcmp(ocf_text(session->ocf, PGSQL_FAILOVER), "fast") == 0)
-        pgsql_start_add_sparse_wal(&session->paths);
-    if (ocf_given(session->ocf, PGSQL_RESTORE) &&
-        !pgsql_session_set(session, "restore_command",
-                           ocf_text(session->ocf, PGSQL_RESTORE)))
-        return pgsql_session_fail(session, "cannot follow another node");
-    rc = prove_origin(session, node);
+    rc = prepare_to_follow(session);
+    if (rc == 0)
+        rc = prove_origin(session, node);
     return rc != 0 ? rc : set_source_if_same(session, node);
+}
+
+/* The positions show that both have the same origin, unless this one is only claimed. */
+static int follow_successor(void *context, const char *node)
+{
+    struct pgsql_session *session = context;
+    int rc;
+
+    if (session->conn == NULL ||
+        pgsql_paths_has(&session->paths, unproven_file))
+        return follow(session, node);
+    pgsql_copy_drop(session->ocf, &session->paths);
+    rc = prepare_to_follow(session);
+    return rc != 0 ? rc : set_source(session, node);
 }
 
 static bool is_streaming(struct pgsql_session *session)
@@ -647,9 +669,11 @@ static int promote(void *context, uint64_t term)
 const struct driver pgsql_driver = {.status = status,
                                     .describe = pgsql_describe,
                                     .demote = demote,
+                                    .await_replay = pgsql_backlog_await,
                                     .flush = pgsql_shutdown_flush,
                                     .drain = pgsql_shutdown_drain,
                                     .follow = follow,
+                                    .follow_successor = follow_successor,
                                     .fetch = fetch,
                                     .rebuild = rebuild,
                                     .take_over = take_over,

@@ -581,6 +581,11 @@ static int extract(struct pgsql_session *session, const char *refusal)
 {
     struct pgsql_conn *conn = session->conn;
 
+    /* The full query takes long to plan. */
+    if (pgsql_conn_query(conn, "SELECT (" STORED " IS NULL)::int AS none",
+                         role_of(session)) &&
+        pgsql_conn_number(conn, "none") == 1)
+        return 0;
     if (!pgsql_conn_query(conn, "IDENTIFY_SYSTEM") ||
         !pgsql_conn_query(
             conn,
