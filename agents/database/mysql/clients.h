@@ -17,8 +17,17 @@
     "user NOT IN ('system user','event_scheduler') AND command NOT LIKE "      \
     "'Binlog Dump%' AND command <> 'Daemon'"
 #define MYSQL_CLIENTS_WAITING "state LIKE 'Waiting for semi-sync ACK%'"
+/* A wait for a row has no state of its own. MariaDB's workers often wait for each other's rows, so
+ * there the holder must be the one that is waited for. InnoDB renews these tables only if nobody
+ * has read them for 0.1 s. */
 #define MYSQL_CLIENTS_BLOCKED_REPLAY                                           \
-    "user='system user' AND state LIKE 'Waiting for%lock'"
+    "user='system user' AND (state LIKE 'Waiting for%lock' OR (id IN (SELECT " \
+    "trx_mysql_thread_id FROM information_schema.innodb_trx WHERE "            \
+    "trx_state='LOCK WAIT') AND EXISTS (SELECT 1 FROM "                        \
+    "information_schema.innodb_trx /*M! JOIN "                                 \
+    "information_schema.innodb_lock_waits ON blocking_trx_id=trx_id */ JOIN "  \
+    "information_schema.processlist holder ON holder.id=trx_mysql_thread_id "  \
+    "WHERE trx_rows_locked>0 AND holder.user<>'system user')))"
 
 /* Returns 0 on an error, too. */
 uint64_t mysql_clients_count(struct mysql_conn *conn, const char *which);

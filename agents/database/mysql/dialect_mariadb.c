@@ -6,10 +6,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/position.h"
 #include "lib/ocf.h"
 
-enum { PAUSE_MS = 5, ER_GTID_STRICT_OUT_OF_ORDER = 1950 };
+enum { PAUSE_MS = 5, BLOCKED_MS = 1000, ER_GTID_STRICT_OUT_OF_ORDER = 1950 };
 
 /* Since MariaDB 12, read_only is an enumeration. */
 static const char state[] =
@@ -56,6 +57,8 @@ static bool is_duplicate(struct mysql_conn *conn)
 
 static int apply_all(struct mysql_conn *conn, uint64_t until_ms)
 {
+    uint64_t check_ms = ocf_now_ms() + BLOCKED_MS;
+
     while (mysql_conn_exec(conn, "SHOW SLAVE STATUS")) {
         if (strncmp(mysql_conn_text(conn, "Slave_SQL_Running_State"),
                     "Slave has read all relay log", 28) == 0)
@@ -70,6 +73,11 @@ static int apply_all(struct mysql_conn *conn, uint64_t until_ms)
                                   "SET GLOBAL sql_slave_skip_counter=1") ||
                  !mysql_conn_exec(conn, "START SLAVE SQL_THREAD"))
             return 1;
+        if (ocf_now_ms() < check_ms)
+            continue;
+        if (mysql_clients_count(conn, MYSQL_CLIENTS_BLOCKED_REPLAY) > 0)
+            return EINPROGRESS;
+        check_ms = ocf_now_ms() + BLOCKED_MS;
     }
     return 1;
 }

@@ -95,7 +95,10 @@ static void diagnose(const struct ocf *ocf, struct mysql_conn *conn,
                  MYSQL_CLIENTS_BLOCKED_REPLAY) &&
              *mysql_conn_text(conn, "state") != '\0')
         snprintf(text, size, "replay is %" PRIu64 " seconds behind: %s",
-                 behind_s, mysql_conn_text(conn, "state"));
+                 behind_s,
+                 strstr(mysql_conn_text(conn, "state"), "lock") != NULL
+                     ? mysql_conn_text(conn, "state")
+                     : "Waiting for a client's row lock");
 }
 
 static void read_replication(const struct database *database,
