@@ -594,10 +594,13 @@ static int run_notify(struct ocf *ocf)
     char node[NODES_NAME_BYTES];
 
     demotion_find_successor(node);
-    /* A primary that has failed is also stopped, and its clients are waiting. */
+    /* The clients of a primary that has failed or is leaving may be waiting already. */
     if (is_notice("pre", "demote") && *node != '\0' &&
-        (stopped == NULL || stopped[strspn(stopped, " ")] == '\0'))
+        (stopped == NULL || stopped[strspn(stopped, " ")] == '\0')) {
+        if (self != NULL && strcmp(node, self) == 0)
+            demotion_catch_up(ocf);
         fast_await_assessment(ocf);
+    }
     if (is_notice("pre", "demote") && self != NULL)
         demotion_await_probe(ocf, self);
     if (fast_take_turn(ocf))

@@ -7,7 +7,8 @@
  *
  *      start      starts the server isolated, reports its position, follows the primary
  *      notify     before a promotion: isolates it and reports its position; after: follows.
- *                 Before a standby stops: commits stop waiting for it
+ *                 Before a standby stops: commits stop waiting for it. Before a switchover:
+ *                 the successor catches up
  *      promote    fetches missing writes, then makes it writable
  *      demote     isolates it
  *      monitor    repairs all of that. 191: the promoted server accepts no writes, cannot be

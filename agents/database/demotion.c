@@ -1,5 +1,6 @@
 #include "agents/database/demotion.h"
 
+#include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +15,15 @@
 #include "agents/database/pooler.h"
 #include "lib/buf.h"
 
-enum { PAUSE_MS = 50, SUCCESSOR_MS = 600, PROBE_MS = 5000 };
+enum {
+    PAUSE_MS = 50,
+    SUCCESSOR_MS = 600,
+    PROBE_MS = 5000,
+    VIEW_MS = 1000,
+    CAUGHT_UP_MS = 100,
+    ROUND_MS = 1500,    /* a driver needs a second to find its replay blocked */
+    CATCH_UP_MS = 30000 /* no monitor renews the node's health meanwhile */
+};
 
 void demotion_find_successor(char node[NODES_NAME_BYTES])
 {
@@ -65,6 +74,51 @@ void demotion_await_probe(const struct ocf *ocf, const char *self)
                 "Pacemaker has not recorded the replica's state in time, and "
                 "may restart the primary");
     buf_free(&xpath);
+}
+
+/* Returns as `await_replay` does, and 1 without a primary. Each call sees the cluster anew. */
+static int await_replay(struct ocf *ocf, uint64_t ms, uint64_t *took_ms)
+{
+    struct action action;
+    struct failover *failover = &action.failover;
+    uint64_t began_ms;
+    int rc = 1;
+
+    action_begin(&action, ocf);
+    action.store.deadline_ms = ocf_now_ms() + VIEW_MS;
+    if (failover->driver->await_replay != NULL &&
+        failover_another_serves(failover)) {
+        began_ms = ocf_now_ms();
+        rc = failover->driver->await_replay(failover->driver_context,
+                                            began_ms + ms);
+        *took_ms = ocf_now_ms() - began_ms;
+    }
+    action_end(&action);
+    return rc;
+}
+
+/* Each round applies what has arrived during the one before. If it is no shorter than that one,
+ * the standby is as close as it gets. */
+void demotion_catch_up(struct ocf *ocf)
+{
+    uint64_t until_ms = ocf_now_ms() + CATCH_UP_MS, took_ms = 0,
+             before_ms = UINT64_MAX;
+    int rc;
+
+    if (await_replay(ocf, CAUGHT_UP_MS, &took_ms) != EINPROGRESS)
+        return;
+    ocf_log(ocf, LOG_NOTICE,
+            "this standby is behind: the switchover waits while it catches up");
+    do {
+        rc = await_replay(ocf, ROUND_MS, &took_ms);
+        if (rc == 0 && (took_ms <= CAUGHT_UP_MS || took_ms >= before_ms))
+            return;
+        before_ms = rc == 0 ? took_ms : UINT64_MAX;
+    } while (rc != 1 && ocf_now_ms() < until_ms &&
+             ocf_now_ms() + ROUND_MS < budget_action_ms(ocf, BUDGET_STOP));
+    ocf_log(ocf, LOG_WARNING,
+            "this standby has not caught up: clients wait while it applies the "
+            "rest");
 }
 
 /* The rest of the demotion restarts the server. Where nodes share processors or a disk, as virtual

@@ -1,9 +1,9 @@
 /* demotion: how Pacemaker's demote action closes a primary.
  *
  * WHAT
- *   In a planned move, poolers are paused first (pooler.h). With failover=fast, the node that
- *   Pacemaker has chosen then opens while this demotion is still ending. A server that cannot be
- *   made read-only is ended (halt.h).
+ *   In a planned move, the node that Pacemaker has chosen first applies its backlog. Then poolers
+ *   are paused (pooler.h). With failover=fast, that node opens while this demotion is still
+ *   ending. A server that cannot be made read-only is ended (halt.h).
  */
 #ifndef HOTWARM_AGENTS_DATABASE_DEMOTION_H
 #define HOTWARM_AGENTS_DATABASE_DEMOTION_H
@@ -17,6 +17,11 @@ void demotion_find_successor(char node[NODES_NAME_BYTES]);
  * replica, Pacemaker plans to restart the database, and demotes it without waiting for the probe
  * that makes that needless. So this waits for the probe's result, which ends the transition. */
 void demotion_await_probe(const struct ocf *ocf, const char *self);
+
+/* In the notification before a planned demotion, on the node that is to be promoted: waits for
+ * this standby's backlog, for which clients would otherwise wait. That ends when the primary's
+ * node is lost. */
+void demotion_catch_up(struct ocf *ocf);
 
 /* `runs`: the server's process exists. `limit_ms`: how long to wait for a busy server.
  * FAILOVER_BUSY: it may still take writes. */

@@ -106,6 +106,12 @@ struct driver {
      * May be NULL. */
     bool (*unblock)(void *context);
 
+    /* Waits until a standby has applied the writes that it knows of now. EINPROGRESS: not by
+     * `until_ms`. 1: waiting does not help, because it does not replicate, or a client holds up
+     * its replay. It changes nothing, sets no reason, and may run beside another action. NULL: a
+     * standby has no backlog. */
+    int (*await_replay)(void *context, uint64_t until_ms);
+
     /* Before a planned demotion: does what shortens it, while clients are still served. It
      * sets no reason. May be NULL. */
     void (*flush)(void *context);

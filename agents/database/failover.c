@@ -93,6 +93,17 @@ static void find_primary(struct failover *failover,
                        health->term == record->term;
 }
 
+bool failover_another_serves(struct failover *failover)
+{
+    const struct health none = {.state = HEALTH_UNKNOWN};
+    struct fitness_view view;
+
+    if (failover_read_view(failover, &view) != 0)
+        return false;
+    find_primary(failover, &view, &none);
+    return failover->serves;
+}
+
 enum failover_result failover_publish(struct failover *failover, bool promoted,
                                       struct fitness_verdict *verdict)
 {

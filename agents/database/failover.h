@@ -143,6 +143,9 @@ enum failover_result failover_prepare(struct failover *failover,
                                       const char *node);
 enum failover_result failover_confirm(struct failover *failover);
 
+/* Whether another node is online, has reported that it takes writes, and has not begun to close. */
+bool failover_another_serves(struct failover *failover);
+
 /* Begins a demotion, if Pacemaker is going to promote `node`. True: this primary has stopped
  * serving. When it has also given up its addresses, failover_hand_over lets that node go ahead.
  * Then call failover_demote, unless *demoted: it would disturb a successor that fetches. */

@@ -1,8 +1,11 @@
 /* hotwarm switchover: what a move would do; then the move. */
+#include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/ocf.h"
 #include "tools/commands/move.h"
 #include "tools/commands/move_check.h"
 #include "tools/facts/failovers.h"
@@ -12,6 +15,13 @@
 #include "tools/output/text.h"
 
 enum { OPTION_CHECK, OPTION_LONG, OPTION_TIMEOUT, OPTIONS };
+
+enum {
+    BEHIND_MS = 2000,
+    GAIN_MS = 25000, /* two monitors of a standby, at their default interval */
+    PAUSE_MS = 1000,
+    LAGS = 3
+};
 
 static const struct usage_option options[OPTIONS] = {
     [OPTION_CHECK] = {.name = "check", .text = "Only shows what would happen."},
@@ -23,7 +33,9 @@ static const struct usage_option options[OPTIONS] = {
                      .fallback = "end"},
     [OPTION_TIMEOUT] = {.name = "timeout",
                         .value = "SECONDS",
-                        .text = "How long to wait for Pacemaker.",
+                        .text =
+                            "How long to wait for Pacemaker, and before that "
+                            "for a database's standby that is catching up.",
                         .fallback = "180",
                         .low = 1,
                         .high = 86400},
@@ -120,6 +132,76 @@ static void print_plan(const json_t *result)
     text_notes(result);
 }
 
+/* ---- a standby that is behind ---- */
+
+static const json_t *member_of(const struct group *group, const char *node)
+{
+    return tree_find(group->tree, "members", "node", node);
+}
+
+static bool is_catching_up(const struct group *group, const char *node)
+{
+    const json_t *member = member_of(group, node);
+
+    return cluster_is_database(group->resource) &&
+           tree_is(member, "health", "streaming") &&
+           tree_get_number(member, "lag_ms") >= BEHIND_MS;
+}
+
+static bool could_move(const struct group *group, const struct call *call,
+                       const char *node)
+{
+    json_t *result = json_object();
+    bool possible;
+
+    tree_list(result, "followers");
+    tree_list(result, "findings");
+    move_check(group, call, result, node);
+    possible = findings_count(result, SEVERITY_ERROR) == 0;
+    json_decref(result);
+    return possible;
+}
+
+/* Any figure counts: after a bulk load, the age of the writes rises while their number falls. */
+static bool has_gained(const json_t *member, uint64_t last[LAGS])
+{
+    static const char *const keys[LAGS] = {"lag_entries", "lag_bytes",
+                                           "lag_ms"};
+    bool gained = false;
+
+    for (size_t i = 0; i < LAGS; i++) {
+        gained = gained || tree_get_number(member, keys[i]) < last[i];
+        last[i] = tree_get_number(member, keys[i]);
+    }
+    return gained;
+}
+
+/* The agent waits for a backlog too, but not as long, and Pacemaker stops an ordinary address
+ * meanwhile. */
+static void await_standby(struct group *group, const struct call *call,
+                          const char *node)
+{
+    json_t *cluster = group->cluster;
+    const json_t *resource = group->resource;
+    uint64_t gained_ms = ocf_now_ms(), lags[LAGS] = {0};
+    uint64_t until_ms = gained_ms + 1000 * command_number(call, OPTION_TIMEOUT);
+
+    if (report_is_text())
+        fprintf(stderr,
+                "%s is %" PRIu64 " s behind. Waiting while it catches up; "
+                "Ctrl-C cancels the move.\n",
+                node, tree_get_number(member_of(group, node), "lag_ms") / 1000);
+    while (is_catching_up(group, node) && ocf_now_ms() < until_ms) {
+        if (has_gained(member_of(group, node), lags))
+            gained_ms = ocf_now_ms();
+        if (ocf_now_ms() - gained_ms >= GAIN_MS)
+            return;
+        poll(NULL, 0, PAUSE_MS);
+        group_free(group);
+        group_read_resource(group, cluster, call, resource);
+    }
+}
+
 /* ---- the command ---- */
 
 static int switch_over(const struct group *group, const struct call *call,
@@ -166,7 +248,8 @@ static int switch_over(const struct group *group, const struct call *call,
     return code;
 }
 
-static int switchover(json_t *cluster, const struct call *call)
+/* EAGAIN: it has waited, so `cluster` is out of date. */
+static int attempt(json_t *cluster, const struct call *call, bool may_wait)
 {
     const json_t *resource;
     struct group group;
@@ -179,9 +262,28 @@ static int switchover(json_t *cluster, const struct call *call)
         return COMMAND_NO_SUCH;
     group_read_resource(&group, cluster, call,
                         move_check_root(cluster, resource));
-    code = switch_over(&group, call, tree_get_text(node, "name"));
+    const char *name = tree_get_text(node, "name");
+    if (may_wait && is_catching_up(&group, name) &&
+        could_move(&group, call, name)) {
+        await_standby(&group, call, name);
+        code = EAGAIN;
+    } else {
+        code = switch_over(&group, call, name);
+    }
     group_free(&group);
     return code;
+}
+
+static int switchover_now(json_t *cluster, const struct call *call)
+{
+    return attempt(cluster, call, false);
+}
+
+static int switchover(json_t *cluster, const struct call *call)
+{
+    int code = attempt(cluster, call, call->given[OPTION_CHECK] == NULL);
+
+    return code == EAGAIN ? cluster_run(call, switchover_now) : code;
 }
 
 static int switchover_run(const struct call *call)

@@ -8,6 +8,7 @@
 #include "agents/database/budget.h"
 #include "agents/database/mysql/account.h"
 #include "agents/database/mysql/adoption.h"
+#include "agents/database/mysql/backlog.h"
 #include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/copy.h"
 #include "agents/database/mysql/crash_marker.h"
@@ -46,13 +47,6 @@ static int status(void *context, struct driver_status *status)
 }
 
 /* --- demotion --- */
-
-/* Whether replay waits for a client's lock, such as a backup's. That can take hours, and
- * Pacemaker promotes no other node while this action runs. */
-static bool is_blocked(struct mysql_conn *conn)
-{
-    return mysql_clients_count(conn, MYSQL_CLIENTS_BLOCKED_REPLAY) > 0;
-}
 
 /* Needs the row of mysql_source_query, and leaves a new one. */
 static bool end_delay(struct mysql_conn *conn)
@@ -100,7 +94,8 @@ static int apply_relay_log(struct mysql_session *session)
         if (ocf_now_ms() >= until)
             return EINPROGRESS;
         if (ocf_now_ms() >= check_ms) {
-            if (is_blocked(conn))
+            /* Pacemaker promotes no other node while this action runs. */
+            if (mysql_backlog_is_blocked(conn))
                 return EINPROGRESS;
             check_ms = ocf_now_ms() + BLOCKED_MS;
         }
@@ -192,7 +187,8 @@ static bool unblock(void *context)
 {
     struct mysql_session *session = context;
 
-    if (mysql_session_connect(session) != 0 || !is_blocked(session->conn))
+    if (mysql_session_connect(session) != 0 ||
+        !mysql_backlog_is_blocked(session->conn))
         return false;
     ocf_log(session->ocf, LOG_WARNING,
             "a lock keeps this standby from applying writes that a promotion "
@@ -497,6 +493,7 @@ const struct driver mysql_driver = {.status = status,
                                     .describe = mysql_describe,
                                     .demote = demote,
                                     .unblock = unblock,
+                                    .await_replay = mysql_backlog_await,
                                     .follow = follow,
                                     .fetch = fetch,
                                     .rebuild = rebuild,

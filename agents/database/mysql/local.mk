@@ -10,6 +10,7 @@ driver_sources += \
 	agents/database/mysql/account.c agents/database/mysql/account.h \
 	agents/database/mysql/adoption.c agents/database/mysql/adoption.h \
 	agents/database/mysql/agent.c \
+	agents/database/mysql/backlog.c agents/database/mysql/backlog.h \
 	agents/database/mysql/backup.c agents/database/mysql/backup.h \
 	agents/database/mysql/clients.c agents/database/mysql/clients.h \
 	agents/database/mysql/conn.c agents/database/mysql/conn.h \

@@ -263,15 +263,38 @@ static void restore_account(const struct ocf *ocf, struct mysql_conn *conn)
     mysql_dialect_exec(conn, mysql_dialect_of(conn)->lock);
 }
 
+static struct mysql_conn_target own_target(const struct ocf *ocf,
+                                           const char *password,
+                                           uint64_t deadline_ms)
+{
+    return (struct mysql_conn_target){.socket = ocf_text(ocf, MYSQL_SOCKET),
+                                      .user = MYSQL_LOGIN_USER,
+                                      .password = password,
+                                      .deadline_ms = deadline_ms};
+}
+
+struct mysql_conn *mysql_login_peek(const struct ocf *ocf, uint64_t deadline_ms)
+{
+    char password[PASSWORD_BYTES];
+    const struct mysql_conn_target target =
+        own_target(ocf, password, deadline_ms);
+    struct mysql_conn_failure failure;
+    struct mysql_conn *conn = read_password(ocf, password)
+                                  ? mysql_conn_open(&target, &failure)
+                                  : NULL;
+
+    if (conn == NULL || begin_session(conn))
+        return conn;
+    mysql_conn_close(conn);
+    return NULL;
+}
+
 struct mysql_conn *mysql_login_open(const struct ocf *ocf, uint64_t deadline_ms,
                                     struct mysql_conn_failure *failure)
 {
     char password[PASSWORD_BYTES];
-    const struct mysql_conn_target target = {.socket =
-                                                 ocf_text(ocf, MYSQL_SOCKET),
-                                             .user = MYSQL_LOGIN_USER,
-                                             .password = password,
-                                             .deadline_ms = deadline_ms};
+    const struct mysql_conn_target target =
+        own_target(ocf, password, deadline_ms);
     struct mysql_conn *conn = NULL;
     bool restore = !read_password(ocf, password);
 

@@ -40,7 +40,12 @@ int mysql_login_prepare(const struct ocf *ocf, bool mysql, bool fresh,
 struct mysql_conn *mysql_login_open(const struct ocf *ocf, uint64_t deadline_ms,
                                     struct mysql_conn_failure *failure);
 
-/* The same, but with `test_user` and its password, whatever account `target` names. */
+/* Tries only the socket, and changes nothing. NULL on failure. */
+struct mysql_conn *mysql_login_peek(const struct ocf *ocf,
+                                    uint64_t deadline_ms);
+
+/* Like mysql_login_open, but with `test_user` and its password, whatever account `target`
+ * names. */
 struct mysql_conn *mysql_login_open_as_test_user(
     const struct ocf *ocf, struct mysql_conn_target target,
     struct mysql_conn_failure *failure);

@@ -11,6 +11,7 @@
 
 #include "agents/common/followers.h"
 #include "agents/database/pgsql/account.h"
+#include "agents/database/pgsql/backlog.h"
 #include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/describe.h"
 #include "agents/database/pgsql/hba.h"

@@ -94,6 +94,24 @@ struct pgsql_conn *pgsql_session_connect(const struct pgsql_session *session,
                          &refused, why);
 }
 
+static bool can_connect(struct pgsql_session *session)
+{
+    return ocf_good(session->ocf, PGSQL_PGPORT) &&
+           (session->found ||
+            pgsql_paths_find_data(session->ocf, &session->paths));
+}
+
+struct pgsql_conn *pgsql_session_peek(struct pgsql_session *session,
+                                      uint64_t until_ms)
+{
+    char why[PGSQL_CONN_WHY_BYTES];
+    bool refused;
+
+    return can_connect(session)
+               ? connect_until(session, "postgres", until_ms, &refused, why)
+               : NULL;
+}
+
 bool pgsql_session_answers(struct pgsql_session *session, uint64_t until_ms)
 {
     char why[PGSQL_CONN_WHY_BYTES];
@@ -102,9 +120,7 @@ bool pgsql_session_answers(struct pgsql_session *session, uint64_t until_ms)
     bool refused;
 
     /* A server that the agent has no means to query does not count as hung. */
-    if (!ocf_good(session->ocf, PGSQL_PGPORT) ||
-        (!session->found &&
-         !pgsql_paths_find_data(session->ocf, &session->paths)))
+    if (!can_connect(session))
         return true;
     while ((conn = connect_until(session, "postgres", until_ms, &refused,
                                  why)) == NULL &&

@@ -71,6 +71,11 @@ struct pgsql_conn *pgsql_session_connect(const struct pgsql_session *session,
                                          const char *database,
                                          char why[PGSQL_CONN_WHY_BYTES]);
 
+/* The same for an action that must change nothing. It sets no reason, and gives up at
+ * `until_ms`. */
+struct pgsql_conn *pgsql_session_peek(struct pgsql_session *session,
+                                      uint64_t until_ms);
+
 /* Implements database_kind.answers. */
 bool pgsql_session_answers(struct pgsql_session *session, uint64_t until_ms);
 

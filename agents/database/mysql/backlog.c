@@ -1,0 +1,72 @@
+#include "agents/database/mysql/backlog.h"
+
+#include <errno.h>
+#include <poll.h>
+
+#include "agents/database/mysql/clients.h"
+#include "agents/database/mysql/login.h"
+#include "agents/database/mysql/session.h"
+#include "agents/database/mysql/source.h"
+#include "lib/buf.h"
+
+enum {
+    PAUSE_MS = 10,
+    LOCKS_MS = 200, /* InnoDB does not renew a list that is read more often */
+    BLOCKED_MS = 1000,
+    ANSWER_MS = 2000
+};
+
+bool mysql_backlog_is_blocked(struct mysql_conn *conn)
+{
+    return mysql_clients_count(conn, MYSQL_CLIENTS_BLOCKED_REPLAY) > 0;
+}
+
+/* Leaves the row of mysql_source_query. */
+static bool replicates(struct mysql_conn *conn)
+{
+    return mysql_source_query(conn) && mysql_source_runs(conn, "IO") &&
+           mysql_source_runs(conn, "SQL") &&
+           mysql_conn_number(conn, "SQL_Delay") == 0;
+}
+
+static int await_applied(struct mysql_conn *conn, const char *received,
+                         uint64_t until_ms)
+{
+    uint64_t moved_ms = ocf_now_ms(), asked_ms = moved_ms;
+
+    while (!mysql_dialect_of(conn)->has_applied(conn, received)) {
+        if (!replicates(conn))
+            return 1;
+        if (ocf_now_ms() - asked_ms >= LOCKS_MS) {
+            if (!mysql_backlog_is_blocked(conn))
+                moved_ms = ocf_now_ms();
+            else if (ocf_now_ms() - moved_ms >= BLOCKED_MS)
+                return 1;
+            asked_ms = ocf_now_ms();
+        }
+        if (ocf_now_ms() >= until_ms)
+            return EINPROGRESS;
+        poll(NULL, 0, PAUSE_MS);
+        mysql_conn_set_deadline(conn, ocf_now_ms() + ANSWER_MS);
+    }
+    return 0;
+}
+
+int mysql_backlog_await(void *context, uint64_t until_ms)
+{
+    const struct mysql_session *session = context;
+    struct mysql_conn *conn =
+        mysql_login_peek(session->ocf, ocf_now_ms() + ANSWER_MS);
+    struct buf received = {0};
+    int rc = 1;
+
+    if (conn != NULL && replicates(conn)) {
+        buf_printf(&received, "%s",
+                   mysql_conn_text(conn, mysql_dialect_of(conn)->received));
+        buf_u8(&received, '\0');
+        rc = await_applied(conn, (const char *)received.data, until_ms);
+    }
+    buf_free(&received);
+    mysql_conn_close(conn);
+    return rc;
+}

@@ -1,0 +1,13 @@
+/* backlog: the transactions that a replica has received, and not yet applied. */
+#ifndef HOTWARM_AGENTS_DATABASE_MYSQL_BACKLOG_H
+#define HOTWARM_AGENTS_DATABASE_MYSQL_BACKLOG_H
+
+#include "agents/database/mysql/conn.h"
+
+/* Whether replay waits for a client's lock, such as a backup's. That can take hours. */
+bool mysql_backlog_is_blocked(struct mysql_conn *conn);
+
+/* `await_replay` of driver.h. */
+int mysql_backlog_await(void *context, uint64_t until_ms);
+
+#endif
