@@ -21,6 +21,14 @@ bool mysql_backlog_is_blocked(struct mysql_conn *conn)
     return mysql_clients_count(conn, MYSQL_CLIENTS_BLOCKED_REPLAY) > 0;
 }
 
+bool mysql_backlog_stays_blocked(struct mysql_conn *conn)
+{
+    if (!mysql_backlog_is_blocked(conn))
+        return false;
+    poll(NULL, 0, LOCKS_MS);
+    return mysql_backlog_is_blocked(conn);
+}
+
 /* Leaves the row of mysql_source_query. */
 static bool replicates(struct mysql_conn *conn)
 {

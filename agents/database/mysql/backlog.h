@@ -7,6 +7,9 @@
 /* Whether replay waits for a client's lock, such as a backup's. That can take hours. */
 bool mysql_backlog_is_blocked(struct mysql_conn *conn);
 
+/* The same now and a moment later, so that a brief wait does not count. */
+bool mysql_backlog_stays_blocked(struct mysql_conn *conn);
+
 /* `await_replay` of driver.h. */
 int mysql_backlog_await(void *context, uint64_t until_ms);
 

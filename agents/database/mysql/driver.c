@@ -188,7 +188,7 @@ static bool unblock(void *context)
     struct mysql_session *session = context;
 
     if (mysql_session_connect(session) != 0 ||
-        !mysql_backlog_is_blocked(session->conn))
+        !mysql_backlog_stays_blocked(session->conn))
         return false;
     ocf_log(session->ocf, LOG_WARNING,
             "a lock keeps this standby from applying writes that a promotion "

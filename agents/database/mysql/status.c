@@ -96,7 +96,7 @@ static void diagnose(const struct ocf *ocf, struct mysql_conn *conn,
              *mysql_conn_text(conn, "state") != '\0')
         snprintf(text, size, "replay is %" PRIu64 " seconds behind: %s",
                  behind_s,
-                 strstr(mysql_conn_text(conn, "state"), "lock") != NULL
+                 strstr(mysql_conn_text(conn, "state"), "Waiting for") != NULL
                      ? mysql_conn_text(conn, "state")
                      : "Waiting for a client's row lock");
 }
