@@ -76,7 +76,8 @@ void demotion_await_probe(const struct ocf *ocf, const char *self)
     buf_free(&xpath);
 }
 
-/* Returns as `await_replay` does, and 1 without a primary. Each call sees the cluster anew. */
+/* Returns the result of the driver's `await_replay`, or 1 if no primary serves. Each call begins
+ * a new action, because an action caches which nodes are online. */
 static int await_replay(struct ocf *ocf, uint64_t ms, uint64_t *took_ms)
 {
     struct action action;

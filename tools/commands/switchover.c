@@ -41,6 +41,11 @@ static const struct usage_option options[OPTIONS] = {
                         .high = 86400},
 };
 
+static const json_t *member_of(const struct group *group, const char *node)
+{
+    return tree_find(group->tree, "members", "node", node);
+}
+
 /* ---- what to expect ---- */
 
 /* A move that ends them anyway does not wait for the next monitor. */
@@ -64,8 +69,7 @@ static void add_figures(const struct group *group, const struct call *call,
     json_t *history = failovers_read(group, call);
     uint64_t gap_ms;
 
-    tree_copy(result, tree_find(group->tree, "members", "node", node),
-              "lag_entries lag_bytes lag_ms");
+    tree_copy(result, member_of(group, node), "lag_entries lag_bytes lag_ms");
     if (leader != NULL)
         tree_number(result, "uncommitted_entries",
                     tree_get_number(leader, "last_seq") -
@@ -133,11 +137,6 @@ static void print_plan(const json_t *result)
 }
 
 /* ---- a standby that is behind ---- */
-
-static const json_t *member_of(const struct group *group, const char *node)
-{
-    return tree_find(group->tree, "members", "node", node);
-}
 
 static bool is_catching_up(const struct group *group, const char *node)
 {
@@ -208,11 +207,9 @@ static int switch_over(const struct group *group, const struct call *call,
                        const char *node)
 {
     json_t *result = json_object();
-    bool already =
-        cluster_is_database(group->resource)
-            ? tree_get_flag(tree_find(group->tree, "members", "node", node),
-                            "serves")
-            : cluster_serves(group->cluster, group->resource, node);
+    bool already = cluster_is_database(group->resource)
+                       ? tree_get_flag(member_of(group, node), "serves")
+                       : cluster_serves(group->cluster, group->resource, node);
 
     tree_copy(result, group->resource, "name");
     group_nodes(group, "serves", result, "from");

@@ -17,9 +17,9 @@
     "user NOT IN ('system user','event_scheduler') AND command NOT LIKE "      \
     "'Binlog Dump%' AND command <> 'Daemon'"
 #define MYSQL_CLIENTS_WAITING "state LIKE 'Waiting for semi-sync ACK%'"
-/* A wait for a row has no state of its own. MariaDB's workers often wait for each other's rows, so
- * there the holder must be the one that is waited for. InnoDB renews these tables only if nobody
- * has read them for 0.1 s. */
+/* The process list does not show a wait for a row lock, so this also reads InnoDB's tables.
+ * MariaDB's workers often wait for each other, so on MariaDB a client must hold a lock for which
+ * a transaction waits. InnoDB refreshes those tables only after 0.1 s without a reader. */
 #define MYSQL_CLIENTS_BLOCKED_REPLAY                                           \
     "user='system user' AND (state LIKE 'Waiting for%lock' OR (id IN (SELECT " \
     "trx_mysql_thread_id FROM information_schema.innodb_trx WHERE "            \
