@@ -106,6 +106,13 @@ void buf_printf(struct buf *buf, const char *format, ...)
     buf->len += (size_t)len;
 }
 
+char *buf_text(struct buf *buf)
+{
+    buf_u8(buf, 0);
+    buf->len--;
+    return (char *)buf->data;
+}
+
 void buf_patch_u32(struct buf *buf, size_t at, uint32_t value)
 {
     assert(buf->len >= 4 && at <= buf->len - 4);

@@ -46,6 +46,9 @@ void buf_blob(struct buf *buf, const void *bytes, size_t len);
 void buf_printf(struct buf *buf, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
+/* The contents as a C string. Its NUL is not counted, so more may be added. */
+char *buf_text(struct buf *buf);
+
 /* Overwrites 4 bytes at `at` (which must already be in the buffer). */
 void buf_patch_u32(struct buf *buf, size_t at, uint32_t value);
 

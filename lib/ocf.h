@@ -211,6 +211,9 @@ int64_t ocf_meta(const char *name, int64_t otherwise);
 void ocf_reason(const struct ocf *ocf, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
+/* ocf_reason as an expression, whose value is `result`. */
+#define OCF_FAIL(ocf, result, ...) (ocf_reason(ocf, __VA_ARGS__), (result))
+
 /* Gives the last reason again, once, with that state at its end. If both do not fit, the
  * reason is cut for a likely cause, and any other state is only logged. */
 void ocf_explain(const struct ocf *ocf, const struct stall *stall);

@@ -29,8 +29,8 @@ bool balancer_names_weights(const struct ocf *ocf)
     if (!backends_find_weight(ocf_text(ocf, BALANCER_WEIGHTS), is_no_node,
                               &nodes, name))
         return true;
-    ocf_reason(ocf, "weights: the cluster has no node \"%.60s\"", name);
-    return false;
+    return OCF_FAIL(ocf, false, "weights: the cluster has no node \"%.60s\"",
+                    name);
 }
 
 /* With a name server that does not answer, a second for each. */
@@ -58,13 +58,12 @@ bool balancer_names_backends(const struct ocf *ocf)
     for (size_t i = 0; i < backends.count; i++) {
         const char *host = backends.list[i].host;
 
-        if (is_no_node(&nodes, host) && !has_address(host)) {
-            ocf_reason(ocf,
-                       "backends: \"%.60s\" is not a node of the cluster and "
-                       "has no address",
-                       host);
-            return false;
-        }
+        if (is_no_node(&nodes, host) && !has_address(host))
+            return OCF_FAIL(
+                ocf, false,
+                "backends: \"%.60s\" is not a node of the cluster and "
+                "has no address",
+                host);
     }
     return true;
 }

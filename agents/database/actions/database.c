@@ -54,11 +54,10 @@ static int action_exit_code(const struct action *action,
                 action->failover.why);
         return OCF_SUCCESS;
     case FAILOVER_UNKNOWN:
-        ocf_reason(action->ocf, "%s", action->store.why);
-        return OCF_ERR_GENERIC;
+        return OCF_FAIL(action->ocf, OCF_ERR_GENERIC, "%s", action->store.why);
     case FAILOVER_REPLACED:
-        ocf_reason(action->ocf, "another node was promoted meanwhile");
-        return OCF_ERR_GENERIC;
+        return OCF_FAIL(action->ocf, OCF_ERR_GENERIC,
+                        "another node was promoted meanwhile");
     case FAILOVER_FAILED:
         break;
     }
@@ -86,10 +85,8 @@ static int degraded(const struct action *action, const char *what,
                        name);
         return OCF_DEGRADED_PROMOTED;
     }
-    if (promoted) {
-        ocf_reason(action->ocf, "%s%s", what, why);
-        return OCF_DEGRADED_PROMOTED;
-    }
+    if (promoted)
+        return OCF_FAIL(action->ocf, OCF_DEGRADED_PROMOTED, "%s%s", what, why);
     ocf_log(action->ocf, LOG_NOTICE, "%s%s", what, why);
     return OCF_SUCCESS;
 }
@@ -108,8 +105,8 @@ static int monitor_exit_code(const struct action *action,
     case FAILOVER_UNKNOWN:
         return degraded(action, "", action->store.why, promoted);
     case FAILOVER_REPLACED:
-        ocf_reason(action->ocf, "another node was promoted meanwhile");
-        return OCF_FAILED_PROMOTED;
+        return OCF_FAIL(action->ocf, OCF_FAILED_PROMOTED,
+                        "another node was promoted meanwhile");
     case FAILOVER_FAILED:
         break;
     }
@@ -220,11 +217,10 @@ static int start(struct ocf *ocf)
 
     if (action_is_pacemakers() &&
         (!is_notified() ||
-         ocf_meta("promoted_max", ocf_meta("master_max", -1)) != 1)) {
-        ocf_reason(ocf, "this resource must be a clone with: promotable "
+         ocf_meta("promoted_max", ocf_meta("master_max", -1)) != 1))
+        return OCF_FAIL(ocf, OCF_ERR_ARGS,
+                        "this resource must be a clone with: promotable "
                         "promoted-max=1 notify=true");
-        return OCF_ERR_ARGS;
-    }
     program_look(ocf, &program);
     if (program.state == PROGRAM_RUNS && !action_is_pacemakers())
         return OCF_SUCCESS;
@@ -334,10 +330,8 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
         return !program.answered && halt_find_unmanaged(ocf) ? OCF_ERR_GENERIC
                                                              : code;
     }
-    if (program.state == PROGRAM_SILENT) {
-        ocf_reason(ocf, "%s", program.why);
-        return OCF_ERR_GENERIC;
-    }
+    if (program.state == PROGRAM_SILENT)
+        return OCF_FAIL(ocf, OCF_ERR_GENERIC, "%s", program.why);
     if (ocf_is_probe(ocf))
         return program.promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
     if (!program.promoted && fast_is_wanted(ocf))
@@ -388,16 +382,14 @@ static bool has_other_primary(struct action *action)
 {
     struct record record;
 
-    if (record_store_group.read(&action->store, &record) != 0) {
-        ocf_reason(action->ocf, "%s", action->store.why);
-        return true;
-    }
+    if (record_store_group.read(&action->store, &record) != 0)
+        return OCF_FAIL(action->ocf, true, "%s", action->store.why);
     if (record.term == 0 || strcmp(record.primary, action->self) == 0 ||
         record_is_final(&record, record_get(&record, record.primary)))
         return false;
-    ocf_reason(action->ocf, "%s is the primary: type hotwarm switchover %s %s",
-               record.primary, ocf_instance(action->ocf), action->self);
-    return true;
+    return OCF_FAIL(action->ocf, true,
+                    "%s is the primary: type hotwarm switchover %s %s",
+                    record.primary, ocf_instance(action->ocf), action->self);
 }
 
 /* A primary that Pacemaker has forgotten closes on its notification. */
@@ -423,8 +415,7 @@ static int take_role(struct action *action, bool again)
     /* After a success, Pacemaker would start the address here. */
     if (result == FAILOVER_WAITS && action->failover.contested) {
         program_set_role(ocf, false, "");
-        ocf_reason(ocf, "%s", action->failover.why);
-        return OCF_ERR_GENERIC;
+        return OCF_FAIL(ocf, OCF_ERR_GENERIC, "%s", action->failover.why);
     }
     /* It stays as it was. The next monitor reports the problem. */
     if (result == FAILOVER_UNKNOWN && again) {

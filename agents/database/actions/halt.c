@@ -127,13 +127,12 @@ int halt_unmanaged(const struct ocf *ocf)
         if (ocf_now_ms() >= ocf_deadline_ms(ocf) ||
             (!unmanaged_end(pid, kind->stop_signal,
                             budget_action_ms(ocf, BUDGET_WAIT)) &&
-             !unmanaged_end(pid, SIGKILL, ocf_deadline_ms(ocf)))) {
-            ocf_reason(ocf,
-                       "a server that the cluster did not start does not end, "
-                       "or is started again (pid %d): disable its service",
-                       (int)pid);
-            return OCF_ERR_GENERIC;
-        }
+             !unmanaged_end(pid, SIGKILL, ocf_deadline_ms(ocf))))
+            return OCF_FAIL(
+                ocf, OCF_ERR_GENERIC,
+                "a server that the cluster did not start does not end, "
+                "or is started again (pid %d): disable its service",
+                (int)pid);
     }
     return OCF_SUCCESS;
 }

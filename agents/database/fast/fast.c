@@ -116,11 +116,9 @@ bool fast_insist(const struct ocf *ocf)
     while (!fast_take_turn(ocf)) {
         if (until_ms == 0)
             until_ms = ocf_now_ms() + grace_ms;
-        if (ocf_now_ms() >= until_ms) {
-            ocf_reason(ocf, "cannot take flow.lock from process %d",
-                       (int)holder_of(ocf, "flow.lock"));
-            return false;
-        }
+        if (ocf_now_ms() >= until_ms)
+            return OCF_FAIL(ocf, false, "cannot take flow.lock from process %d",
+                            (int)holder_of(ocf, "flow.lock"));
         signal_holder(ocf, "flow.lock", SIGKILL);
         poll(NULL, 0, PAUSE_MS);
     }

@@ -61,11 +61,10 @@ static bool find_password(const struct ocf *ocf,
     }
     if (cluster_secret(text, MYSQL_PASSWORD_BYTES))
         return true;
-    ocf_reason(ocf,
-               "cannot read %s to derive the replication password: set "
-               "replication_passwd_file",
-               paths_corosync_key());
-    return false;
+    return OCF_FAIL(ocf, false,
+                    "cannot read %s to derive the replication password: set "
+                    "replication_passwd_file",
+                    paths_corosync_key());
 }
 
 const char *mysql_account_password(const struct ocf *ocf,

@@ -65,18 +65,16 @@ static int run_script(const struct ocf *ocf, const char *verb,
                                   paths_libexec("hotwarm-mariadb-copy"), verb);
 
     for (; *arguments != NULL; arguments++) {
-        if (strchr(*arguments, '\'') != NULL) {
-            ocf_reason(ocf,
-                       "cannot copy the data: remove the single quote from %s",
-                       *arguments);
-            return OCF_ERR_ARGS;
-        }
+        if (strchr(*arguments, '\'') != NULL)
+            return OCF_FAIL(
+                ocf, OCF_ERR_ARGS,
+                "cannot copy the data: remove the single quote from %s",
+                *arguments);
         len += (size_t)snprintf(command + len, sizeof command - len, " '%s'",
                                 *arguments);
-        if (len >= sizeof command) {
-            ocf_reason(ocf, "cannot copy the data: a path is too long");
-            return OCF_ERR_ARGS;
-        }
+        if (len >= sizeof command)
+            return OCF_FAIL(ocf, OCF_ERR_ARGS,
+                            "cannot copy the data: a path is too long");
     }
     return program_run(ocf, command);
 }

@@ -60,13 +60,11 @@ int mysql_install(const struct ocf *ocf, bool mysql, const struct argv *server)
     int code;
 
     if (mysql_paths_has(ocf, MYSQL_IN_DATA, "ibdata1") ||
-        mysql_paths_has(ocf, MYSQL_IN_DATA, "mysql.ibd")) {
-        ocf_reason(ocf,
-                   "%.50s has data but no system tables: restore them, or "
-                   "empty the directory",
-                   mysql_paths_datadir(ocf));
-        return OCF_ERR_INSTALLED;
-    }
+        mysql_paths_has(ocf, MYSQL_IN_DATA, "mysql.ibd"))
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "%.50s has data but no system tables: restore them, or "
+                        "empty the directory",
+                        mysql_paths_datadir(ocf));
     code = mysql ? validate(ocf, server) : OCF_SUCCESS;
     if (code != OCF_SUCCESS)
         return code;

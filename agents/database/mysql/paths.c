@@ -148,34 +148,30 @@ int mysql_paths_choose_datadir(const struct ocf *ocf,
     int error;
 
     find_datadir(ocf, path);
-    if (path[0] != '/') {
-        ocf_reason(ocf,
-                   "the configuration has datadir=%.40s: make it an absolute "
-                   "path, or set the parameter datadir",
-                   path);
-        return OCF_ERR_INSTALLED;
-    }
+    if (path[0] != '/')
+        return OCF_FAIL(
+            ocf, OCF_ERR_INSTALLED,
+            "the configuration has datadir=%.40s: make it an absolute "
+            "path, or set the parameter datadir",
+            path);
     error = examine(ocf, path, &info);
-    if (error == EACCES) {
-        ocf_reason(ocf, "datadir=\"%.60s\": the user %.20s cannot read it",
-                   path, ocf_text(ocf, MYSQL_USER));
-        return OCF_ERR_INSTALLED;
-    }
-    if (error != 0) {
-        ocf_reason(ocf, "datadir=\"%.80s\" is not a directory", path);
-        return OCF_ERR_INSTALLED;
-    }
+    if (error == EACCES)
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "datadir=\"%.60s\": the user %.20s cannot read it",
+                        path, ocf_text(ocf, MYSQL_USER));
+    if (error != 0)
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "datadir=\"%.80s\" is not a directory", path);
     if (contains(ocf, path, MYSQL_JOINED))
         return OCF_SUCCESS;
     if (!ocf_given(ocf, MYSQL_DATADIR)) {
         /* Earlier versions of the agent used the default, regardless of the configuration. */
         if (!contains(ocf, DEFAULT_DATADIR, MYSQL_JOINED))
             return OCF_SUCCESS;
-        ocf_reason(ocf,
-                   "the cluster has used %s, but the configuration names "
-                   "%.36s: set datadir to the right one",
-                   DEFAULT_DATADIR, path);
-        return OCF_ERR_INSTALLED;
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "the cluster has used %s, but the configuration names "
+                        "%.36s: set datadir to the right one",
+                        DEFAULT_DATADIR, path);
     }
     /* Packages configure the default directory and create a database there: ignore that
      * one. */
@@ -184,11 +180,11 @@ int mysql_paths_choose_datadir(const struct ocf *ocf,
         is_same(ocf, configured, DEFAULT_DATADIR) ||
         !contains(ocf, configured, "mysql"))
         return OCF_SUCCESS;
-    ocf_reason(ocf,
-               "datadir=\"%.30s\", but the configuration names %.30s: make "
-               "them agree",
-               path, configured);
-    return OCF_ERR_INSTALLED;
+    return OCF_FAIL(
+        ocf, OCF_ERR_INSTALLED,
+        "datadir=\"%.30s\", but the configuration names %.30s: make "
+        "them agree",
+        path, configured);
 }
 
 /* --- files --- */

@@ -68,14 +68,13 @@ static int check_settings(const struct ocf *ocf, const char *datadir)
             /* Its replicas still lack those writes after the setting is removed. */
             if (strncmp(refused[i].name, "binlog_", 7) == 0 &&
                 smallfile_exists(&data, "mysql") &&
-                smallfile_write(&data, MYSQL_UNLOGGED, "") != 0) {
-                ocf_reason(ocf, "cannot write %s in %.80s", MYSQL_UNLOGGED,
-                           datadir);
-                return OCF_ERR_INSTALLED;
-            }
-            ocf_reason(ocf, "remove %s from the server's configuration: %s",
-                       refused[i].name, refused[i].why);
-            return OCF_ERR_INSTALLED;
+                smallfile_write(&data, MYSQL_UNLOGGED, "") != 0)
+                return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                                "cannot write %s in %.80s", MYSQL_UNLOGGED,
+                                datadir);
+            return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                            "remove %s from the server's configuration: %s",
+                            refused[i].name, refused[i].why);
         }
     }
     return OCF_SUCCESS;
@@ -101,20 +100,17 @@ static int check_server(const struct ocf *ocf, bool *mysql)
     char too_old[LAUNCH_LINE_MAX];
     int error = try_access(ocf, path, X_OK);
 
-    if (error != 0) {
-        ocf_reason(ocf, "%s: %s (Debian: mariadb-server)", path,
-                   result_text(error));
-        return OCF_ERR_INSTALLED;
-    }
-    if (getpwnam(user) == NULL) {
-        ocf_reason(ocf, "user=\"%.80s\": this node has no such user", user);
-        return OCF_ERR_INSTALLED;
-    }
+    if (error != 0)
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "%s: %s (Debian: mariadb-server)", path,
+                        result_text(error));
+    if (getpwnam(user) == NULL)
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "user=\"%.80s\": this node has no such user", user);
     *mysql = mysql_config_product(ocf, too_old) == MYSQL_ORACLE;
     if (too_old[0] == '\0')
         return OCF_SUCCESS;
-    ocf_reason(ocf, "%s", too_old);
-    return OCF_ERR_INSTALLED;
+    return OCF_FAIL(ocf, OCF_ERR_INSTALLED, "%s", too_old);
 }
 
 static int check_config(const struct ocf *ocf)
@@ -122,16 +118,14 @@ static int check_config(const struct ocf *ocf)
     const char *path = ocf_text(ocf, MYSQL_CONFIG), *why;
     int error = *path != '\0' ? try_access(ocf, path, R_OK) : 0;
 
-    if (error != 0) {
-        ocf_reason(ocf, "config=\"%.60s\": %s (for the user %.20s)", path,
-                   result_text(error), ocf_text(ocf, MYSQL_USER));
-        return OCF_ERR_INSTALLED;
-    }
+    if (error != 0)
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "config=\"%.60s\": %s (for the user %.20s)", path,
+                        result_text(error), ocf_text(ocf, MYSQL_USER));
     why = mysql_config_read(ocf, MYSQL_CONFIG_ASK_MS)->error;
     if (*why == '\0')
         return OCF_SUCCESS;
-    ocf_reason(ocf, "the option files: %s", why);
-    return OCF_ERR_GENERIC;
+    return OCF_FAIL(ocf, OCF_ERR_GENERIC, "the option files: %s", why);
 }
 
 static int check(const struct ocf *ocf, char datadir[MYSQL_PATH_BYTES],

@@ -72,10 +72,10 @@ static bool read_secret(const struct ocf *ocf, char secret[SECRET_BYTES])
 {
     if (cluster_secret(secret, SECRET_BYTES))
         return true;
-    ocf_reason(ocf,
-               "cannot read %s, from which the replication password is derived",
-               paths_corosync_key());
-    return false;
+    return OCF_FAIL(
+        ocf, false,
+        "cannot read %s, from which the replication password is derived",
+        paths_corosync_key());
 }
 
 int pgsql_account_write_password(const struct ocf *ocf,
@@ -225,6 +225,5 @@ bool pgsql_account_refuse(const struct ocf *ocf,
                           role, is_inherited(paths, role)) ||
         pgsql_conn_number(conn, "taken") == 0)
         return false;
-    ocf_reason(ocf, REFUSAL("'"), role, role);
-    return true;
+    return OCF_FAIL(ocf, true, REFUSAL("'"), role, role);
 }

@@ -107,13 +107,11 @@ static int begin(void *context, bool replaced)
     int64_t nodes = ocf_meta("clone_max", 0);
     int code;
 
-    if (nodes > 1 && standbys >= nodes) {
-        ocf_reason(session->ocf,
-                   "sync_standbys=\"%" PRId64 "\": must be 1 to %" PRId64
-                   " with %" PRId64 " nodes",
-                   standbys, nodes - 1, nodes);
-        return OCF_ERR_ARGS;
-    }
+    if (nodes > 1 && standbys >= nodes)
+        return OCF_FAIL(session->ocf, OCF_ERR_ARGS,
+                        "sync_standbys=\"%" PRId64 "\": must be 1 to %" PRId64
+                        " with %" PRId64 " nodes",
+                        standbys, nodes - 1, nodes);
     if (!pgsql_session_find_paths(session) ||
         pgsql_installation_check(session->ocf, &session->paths) != OCF_SUCCESS)
         return OCF_ERR_INSTALLED;

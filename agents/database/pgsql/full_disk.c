@@ -233,6 +233,5 @@ bool pgsql_full_disk_refuse(const struct ocf *ocf,
          !disk_lacks(wal, DISK_ENOUGH_BYTES)) ||
         !pgsql_full_disk_describe(paths, text))
         return false;
-    ocf_reason(ocf, "%s", text);
-    return true;
+    return OCF_FAIL(ocf, true, "%s", text);
 }

@@ -107,6 +107,5 @@ int pgsql_installation_check(const struct ocf *ocf,
                 "hotwarm");
     if (!pgsql_installation_is_unfit(ocf, paths, why))
         return OCF_SUCCESS;
-    ocf_reason(ocf, "%s", why);
-    return OCF_ERR_INSTALLED;
+    return OCF_FAIL(ocf, OCF_ERR_INSTALLED, "%s", why);
 }

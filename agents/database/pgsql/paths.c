@@ -196,23 +196,20 @@ int pgsql_paths_find(const struct ocf *ocf, struct pgsql_paths *paths)
     bool certain = find_data(ocf, paths, other);
     struct stat info;
 
-    if (getpwnam(name) == NULL) {
-        ocf_reason(ocf,
-                   "pgdba=\"%.80s\": no such user on this node (Debian: apt "
-                   "install postgresql)",
-                   name);
-        return OCF_ERR_INSTALLED;
-    }
-    if (!certain) {
-        ocf_reason(ocf,
-                   "%s or %s? Choose one: pcs resource update %s pgdata=DIR",
-                   paths->data, other, ocf_instance(ocf));
-        return OCF_ERR_INSTALLED;
-    }
-    if (stat(paths->data, &info) != 0 || !S_ISDIR(info.st_mode)) {
-        ocf_reason(ocf, "pgdata=\"%.80s\" is not a directory", paths->data);
-        return OCF_ERR_INSTALLED;
-    }
+    if (getpwnam(name) == NULL)
+        return OCF_FAIL(
+            ocf, OCF_ERR_INSTALLED,
+            "pgdba=\"%.80s\": no such user on this node (Debian: apt "
+            "install postgresql)",
+            name);
+    if (!certain)
+        return OCF_FAIL(
+            ocf, OCF_ERR_INSTALLED,
+            "%s or %s? Choose one: pcs resource update %s pgdata=DIR",
+            paths->data, other, ocf_instance(ocf));
+    if (stat(paths->data, &info) != 0 || !S_ISDIR(info.st_mode))
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "pgdata=\"%.80s\" is not a directory", paths->data);
     if (!find_programs(ocf, paths)) {
         if (ocf_given(ocf, PGSQL_PGCTL))
             ocf_reason(ocf, "pgctl=\"%.80s\": postgres is not in its directory",
@@ -225,11 +222,9 @@ int pgsql_paths_find(const struct ocf *ocf, struct pgsql_paths *paths)
         return OCF_ERR_INSTALLED;
     }
     find_config(ocf, paths);
-    if (ocf_given(ocf, PGSQL_CONFIG) && access(paths->config, R_OK) != 0) {
-        ocf_reason(ocf, "config=\"%.80s\": %s", paths->config,
-                   result_text(errno));
-        return OCF_ERR_INSTALLED;
-    }
+    if (ocf_given(ocf, PGSQL_CONFIG) && access(paths->config, R_OK) != 0)
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED, "config=\"%.80s\": %s",
+                        paths->config, result_text(errno));
     return OCF_SUCCESS;
 }
 
@@ -315,7 +310,6 @@ int pgsql_paths_process(const struct pgsql_paths *paths, const char *pid_file,
 int pgsql_paths_write_failed(const struct ocf *ocf,
                              const struct pgsql_paths *paths, const char *name)
 {
-    ocf_reason(ocf, "cannot write %s/%s: %s", paths->data, name,
-               result_text(errno));
-    return OCF_ERR_GENERIC;
+    return OCF_FAIL(ocf, OCF_ERR_GENERIC, "cannot write %s/%s: %s", paths->data,
+                    name, result_text(errno));
 }

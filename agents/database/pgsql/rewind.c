@@ -200,9 +200,9 @@ int pgsql_rewind_finish(const struct ocf *ocf, const struct pgsql_paths *paths)
     as_user_end(&user);
     if (rc == 0)
         return PGSQL_SCRIPT(ocf, paths, "end_rewind", paths->data);
-    ocf_reason(ocf, "cannot finish the rewind of %s/%s: %s", paths->data,
-               patcher.failed, strerror(rc));
-    return OCF_ERR_GENERIC;
+    return OCF_FAIL(ocf, OCF_ERR_GENERIC,
+                    "cannot finish the rewind of %s/%s: %s", paths->data,
+                    patcher.failed, strerror(rc));
 }
 
 int pgsql_rewind_commit(const struct ocf *ocf, const struct pgsql_paths *paths)

@@ -63,11 +63,10 @@ static int write_settings(const struct ocf *ocf,
                            origin);
     smallfile_read(&paths->dir, PGSQL_PATHS_AUTO_CONF, text, sizeof text);
     len = strlen(text);
-    if (len + own + 2 >= sizeof text) {
-        ocf_reason(ocf, "%s/%s is longer than 64 kB: shorten it", paths->data,
-                   PGSQL_PATHS_AUTO_CONF);
-        return OCF_ERR_INSTALLED;
-    }
+    if (len + own + 2 >= sizeof text)
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "%s/%s is longer than 64 kB: shorten it", paths->data,
+                        PGSQL_PATHS_AUTO_CONF);
     if (len >= own && strcmp(text + len - own, ours) == 0)
         return OCF_SUCCESS;
     snprintf(text + len, sizeof text - len, "%s%s",

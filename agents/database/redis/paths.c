@@ -150,21 +150,16 @@ int redis_paths_check(const struct ocf *ocf)
     struct redis_config config;
     int code;
 
-    if (access(redis_paths_binary(ocf), X_OK) != 0) {
-        ocf_reason(ocf, "%s: %s (Debian: redis-server)",
-                   redis_paths_binary(ocf), result_text(errno));
-        return OCF_ERR_INSTALLED;
-    }
-    if (getpwnam(redis_paths_user(ocf)) == NULL) {
-        ocf_reason(ocf, "user=\"%.80s\": this node has no such user",
-                   redis_paths_user(ocf));
-        return OCF_ERR_INSTALLED;
-    }
+    if (access(redis_paths_binary(ocf), X_OK) != 0)
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED, "%s: %s (Debian: redis-server)",
+                        redis_paths_binary(ocf), result_text(errno));
+    if (getpwnam(redis_paths_user(ocf)) == NULL)
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "user=\"%.80s\": this node has no such user",
+                        redis_paths_user(ocf));
     if (redis_version_is_too_old(ocf, redis_paths_binary(ocf),
-                                 redis_paths_uid(ocf), why)) {
-        ocf_reason(ocf, "%s", why);
-        return OCF_ERR_INSTALLED;
-    }
+                                 redis_paths_uid(ocf), why))
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED, "%s", why);
     code = check_files(ocf, &config);
     explicit_bzero(&config, sizeof config);
     return code;

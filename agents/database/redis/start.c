@@ -253,11 +253,11 @@ static int check_access(struct redis_session *redis)
                                sizeof protected_mode) ||
         strcmp(protected_mode, "yes") != 0)
         return OCF_SUCCESS;
-    ocf_reason(redis->ocf,
-               "%.50s: set requirepass (or protected-mode no), or no other "
-               "node can connect",
-               redis_paths_config(redis->ocf));
-    return OCF_ERR_ARGS;
+    return OCF_FAIL(
+        redis->ocf, OCF_ERR_ARGS,
+        "%.50s: set requirepass (or protected-mode no), or no other "
+        "node can connect",
+        redis_paths_config(redis->ocf));
 }
 
 static bool refuse_settings(const struct redis_session *redis)
@@ -297,10 +297,8 @@ int redis_start_server(void *context, bool replaced)
     (void)replaced;
     if (code != OCF_SUCCESS)
         return code;
-    if (!redis_session_read_config(redis, why)) {
-        ocf_reason(redis->ocf, "%s", why);
-        return OCF_ERR_INSTALLED;
-    }
+    if (!redis_session_read_config(redis, why))
+        return OCF_FAIL(redis->ocf, OCF_ERR_INSTALLED, "%s", why);
     if (refuse_settings(redis))
         return OCF_ERR_INSTALLED;
     if (disk_refuse(redis->ocf, redis_session_dir(redis), redis->config.uid))
@@ -312,11 +310,10 @@ int redis_start_server(void *context, bool replaced)
         return code;
     redis_session_mark_starting(redis);
     rc = redis_session_save_renames(redis);
-    if (rc != 0) {
-        ocf_reason(redis->ocf, "cannot write to %.80s: %s", redis->run_path,
-                   strerror(rc));
-        return OCF_ERR_GENERIC;
-    }
+    if (rc != 0)
+        return OCF_FAIL(redis->ocf, OCF_ERR_GENERIC,
+                        "cannot write to %.80s: %s", redis->run_path,
+                        strerror(rc));
     rc = startup_await(redis->database, &redis->database->progress_ms,
                        probe_server, &probe);
     if (rc == 0 || rc == EBUSY)

@@ -154,6 +154,5 @@ bool disk_refuse(const struct ocf *ocf, const char *directory, uid_t uid)
         return false;
     disk_find_largest(directory, uid, "", &use);
     disk_describe_full(directory, &use, text);
-    ocf_reason(ocf, "%s", text);
-    return true;
+    return OCF_FAIL(ocf, true, "%s", text);
 }
