@@ -89,7 +89,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/kinds.def \
 	agents/database/actions/leaving.c agents/database/actions/leaving.h \
 	agents/database/rules/members.c agents/database/rules/members.h \
-	agents/database/param.h \
+	agents/database/param.def agents/database/param.h \
 	agents/database/flow/placement.c agents/database/flow/placement.h \
 	agents/database/actions/pooler.c agents/database/actions/pooler.h \
 	agents/database/report/ports.c agents/database/report/ports.h \

@@ -40,6 +40,7 @@
 
 #include "agents/common/nodes.h"
 #include "agents/common/program.h"
+#include "agents/database/param.h"
 #include "agents/database/rules/record.h"
 #include "lib/ocf.h"
 #include "lib/tally.h"
@@ -185,6 +186,13 @@ struct driver {
 
 /* --- the server's process --- */
 
+/* What a driver is called for. */
+enum database_purpose {
+    DATABASE_TO_PREPARE = 0, /* a start, a demotion or a notification */
+    DATABASE_TO_TEND, /* a promotion; or a monitor or step, which may continue one */
+    DATABASE_TO_STOP /* the server is shut down next */
+};
+
 /* The current action, as a driver sees it. */
 struct database {
     const struct ocf *ocf;
@@ -198,20 +206,17 @@ struct database {
      * returns EINPROGRESS, so that another node can be promoted. At most deadline_ms. */
     uint64_t progress_ms;
     char *trouble; /* see database_trouble */
+    enum database_purpose purpose;
+    bool
+        urgent; /* in a step of failover=fast: clients and other nodes may be waiting */
 };
 
 struct database_kind {
     const struct driver *driver;
-    size_t group_param, loss_param, agent_port_param, strict_param;
-    size_t nofailover_param, nosync_param;
-    size_t failover_param, lease_param;
-    size_t poolers_param, pause_param, resume_param, pooler_timeout_param;
 
     /* Debian's package of the server, if no version of it is installed and no parameter names
      * its executable; else NULL. Such a node cannot have the database. Sets no reason. */
     const char *(*missing_package)(const struct ocf *ocf);
-
-    size_t addresses_param;
 
     /* The port that standbys connect to; 0: not known. Sets no reason. */
     unsigned (*port)(void *context);

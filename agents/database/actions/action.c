@@ -53,7 +53,7 @@ static void ask_daemon(struct action *action)
         return;
     action->asked = true;
     instance_init(&instance, paths_run_dir(),
-                  ocf_text(action->ocf, action->kind->group_param), NULL);
+                  ocf_text(action->ocf, DATABASE_GROUP), NULL);
     if (instance_look(&instance, action->store.deadline_ms, &status, why) !=
         INSTANCE_RUNNING)
         return;
@@ -150,16 +150,16 @@ void action_begin(struct action *action, struct ocf *ocf)
     database->trouble = action->trouble;
     nodes_read(paths_corosync_conf(), &database->nodes);
     nodes_read_links(paths_corosync_conf(),
-                     kind->port != NULL && ocf_given(ocf, kind->addresses_param)
-                         ? ocf_text(ocf, kind->addresses_param)
+                     kind->port != NULL && ocf_given(ocf, DATABASE_ADDRESSES)
+                         ? ocf_text(ocf, DATABASE_ADDRESSES)
                          : "",
                      &database->links);
     database->routes = &action->routes;
     /* A group that does not answer leaves time for the server. */
-    record_store_open(&action->store, ocf_text(ocf, kind->group_param),
+    record_store_open(&action->store, ocf_text(ocf, DATABASE_GROUP),
                       ocf_instance(ocf), budget_action_ms(ocf, BUDGET_RECORD));
     action->store.publishes =
-        strcmp(ocf_text(ocf, kind->failover_param), "fast") == 0;
+        strcmp(ocf_text(ocf, DATABASE_FAILOVER), "fast") == 0;
     if (ocf_meta("interval", 0) > 0 &&
         action->store.health_lasts_ms < monitors_ms)
         action->store.health_lasts_ms = monitors_ms;
@@ -172,13 +172,13 @@ void action_begin(struct action *action, struct ocf *ocf)
         .self = action->self,
         .policy = {.resource = ocf_instance(ocf),
                    .acks = kind->acks(ocf),
-                   .strict = ocf_number(ocf, kind->strict_param) == 1,
+                   .strict = ocf_number(ocf, DATABASE_STRICT) == 1,
                    .expected = count_instances(&database->nodes),
-                   .nofailover = ocf_text(ocf, kind->nofailover_param),
-                   .nosync = ocf_text(ocf, kind->nosync_param),
+                   .nofailover = ocf_text(ocf, DATABASE_NOFAILOVER),
+                   .nosync = ocf_text(ocf, DATABASE_NOSYNC),
                    .leaving = leaving_read(ocf, action->leaving),
                    .despite_loss =
-                       strcmp(ocf_text(ocf, kind->loss_param), "promote") == 0},
+                       strcmp(ocf_text(ocf, DATABASE_LOSS), "promote") == 0},
         .driver = kind->driver,
         .driver_context = kind->enter(database),
         .store = &record_store_group,
@@ -210,7 +210,7 @@ void action_limit_progress(struct action *action, uint64_t ms)
 
 void action_announce(struct action *action, const char *word)
 {
-    size_t param = action->kind->agent_port_param;
+    size_t param = DATABASE_AGENT_PORT;
 
     if (ocf_given(action->ocf, param) && ocf_good(action->ocf, param))
         program_serves(action->ocf, (unsigned)ocf_number(action->ocf, param),

@@ -115,10 +115,8 @@ static int monitor_exit_code(const struct action *action,
 
 void database_stalls(const struct ocf *ocf, struct stall *stall)
 {
-    const struct database_kind *kind = ocf_kind(ocf);
-
     program_stalls(ocf, stall);
-    instance_group_stalls(paths_run_dir(), ocf_text(ocf, kind->group_param),
+    instance_group_stalls(paths_run_dir(), ocf_text(ocf, DATABASE_GROUP),
                           stall);
 }
 
@@ -277,6 +275,7 @@ static int stop(struct ocf *ocf)
     forget_lag(ocf);
     program_look_briefly(ocf, &program);
     action_begin(&action, ocf);
+    action.database.purpose = DATABASE_TO_STOP;
     action.database.deadline_ms = budget_action_ms(ocf, BUDGET_STOP);
     action.database.progress_ms = action.database.deadline_ms;
     if (program.state == PROGRAM_RUNS && !halt_hung(&action)) {
@@ -337,6 +336,7 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
     if (!program.promoted && fast_is_wanted(ocf))
         fast_be_interruptible(true);
     action_begin(&action, ocf);
+    action.database.purpose = DATABASE_TO_TEND;
     halt_note_question(ocf);
     result = program.promoted
                  ? outcome_publish(&action,
@@ -445,6 +445,7 @@ static int promote(struct ocf *ocf)
         return OCF_SUCCESS;
     forget_lag(ocf);
     action_begin(&action, ocf);
+    action.database.purpose = DATABASE_TO_TEND;
     action_limit_progress(&action, CHANGE_MS);
     if (action_is_pacemakers() || !has_other_primary(&action))
         code = program_set_role(ocf, true, "");
@@ -546,10 +547,9 @@ static int notify(struct ocf *ocf)
 /* Each action reads the reloadable parameters anyway. */
 static int reload_agent(struct ocf *ocf)
 {
-    const struct database_kind *kind = ocf_kind(ocf);
     char why[PROGRAM_WHY_MAX];
 
-    if (!ocf_given(ocf, kind->agent_port_param))
+    if (!ocf_given(ocf, DATABASE_AGENT_PORT))
         program_serves(ocf, 0, "closed", why);
     fast_tend(ocf, true);
     return OCF_SUCCESS;

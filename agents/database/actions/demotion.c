@@ -41,10 +41,9 @@ static bool is_starting(const char *node)
 
 void demotion_avert_restart(const struct ocf *ocf, const char *self)
 {
-    const struct database_kind *kind = ocf_kind(ocf);
     struct program_seen program;
 
-    if (!is_starting(self) || !ocf_good(ocf, kind->group_param))
+    if (!is_starting(self) || !ocf_good(ocf, DATABASE_GROUP))
         return;
     /* The clients of a server that has ended are waiting. */
     program_look_briefly(ocf, &program);
@@ -52,7 +51,7 @@ void demotion_avert_restart(const struct ocf *ocf, const char *self)
         return;
     probe_history_delete();
     if (program.promoted &&
-        !forgotten_role_await_replica(ocf, ocf_text(ocf, kind->group_param)))
+        !forgotten_role_await_replica(ocf, ocf_text(ocf, DATABASE_GROUP)))
         ocf_log(ocf, LOG_NOTICE,
                 "Pacemaker has not recorded the replica's state in time, and "
                 "may restart the primary");

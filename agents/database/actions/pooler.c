@@ -92,11 +92,10 @@ static size_t list_poolers(const struct ocf *ocf,
                            char text[DATABASE_POOLERS_BYTES],
                            const char *poolers[DATABASE_POOLERS_BYTES])
 {
-    const struct database_kind *kind = ocf_kind(ocf);
     size_t count = 0;
 
     snprintf(text, DATABASE_POOLERS_BYTES, "%s",
-             ocf_text(ocf, kind->poolers_param));
+             ocf_text(ocf, DATABASE_POOLERS));
     poolers[0] = "";
     for (const char *word; (word = strsep(&text, " ,\t\n")) != NULL;) {
         if (*word != '\0')
@@ -138,16 +137,15 @@ static bool is_serving(struct action *action)
 void pooler_pause(struct action *action)
 {
     const struct ocf *ocf = action->ocf;
-    const struct database_kind *kind = action->kind;
-    uint64_t ms = (uint64_t)ocf_number(ocf, kind->pooler_timeout_param);
+    uint64_t ms = (uint64_t)ocf_number(ocf, DATABASE_POOLER_TIMEOUT);
     uint64_t until_ms;
     const char *poolers[DATABASE_POOLERS_BYTES];
     char text[DATABASE_POOLERS_BYTES];
     pid_t pids[DATABASE_POOLERS_BYTES];
     size_t count = list_poolers(ocf, text, poolers);
 
-    if (!ocf_given(ocf, kind->pause_param) ||
-        !ocf_given(ocf, kind->resume_param) || !is_serving(action))
+    if (!ocf_given(ocf, DATABASE_PAUSE) || !ocf_given(ocf, DATABASE_RESUME) ||
+        !is_serving(action))
         return;
     for (size_t i = 0; i < count; i++)
         pids[i] = start(ocf, false, i, poolers[i]);
@@ -174,7 +172,7 @@ void pooler_resume(struct action *action)
 {
     const char *poolers[DATABASE_POOLERS_BYTES];
     char text[DATABASE_POOLERS_BYTES];
-    size_t count = ocf_given(action->ocf, action->kind->resume_param)
+    size_t count = ocf_given(action->ocf, DATABASE_RESUME)
                        ? list_poolers(action->ocf, text, poolers)
                        : 0;
 
@@ -188,17 +186,12 @@ void pooler_resume(struct action *action)
 
 bool pooler_lacks_resume(const struct ocf *ocf)
 {
-    const struct database_kind *kind = ocf_kind(ocf);
-
-    return ocf_given(ocf, kind->pause_param) &&
-           !ocf_given(ocf, kind->resume_param);
+    return ocf_given(ocf, DATABASE_PAUSE) && !ocf_given(ocf, DATABASE_RESUME);
 }
 
 const char *pooler_clash(const struct ocf *ocf, size_t *param)
 {
-    const struct database_kind *kind = ocf_kind(ocf);
-
-    *param = kind->pause_param;
+    *param = DATABASE_PAUSE;
     return pooler_lacks_resume(ocf) &&
                    strcmp(ocf_action_name(ocf), "validate-all") == 0
                ? "needs pooler_resume_command"
@@ -218,12 +211,11 @@ static const char *own_pooler(void)
 static void begin(const struct ocf *ocf, struct record_store_conn *store,
                   uint64_t until_ms)
 {
-    const struct database_kind *kind = ocf_kind(ocf);
     struct record record;
 
     setsid();
-    record_store_open(store, ocf_text(ocf, kind->group_param),
-                      ocf_instance(ocf), until_ms);
+    record_store_open(store, ocf_text(ocf, DATABASE_GROUP), ocf_instance(ocf),
+                      until_ms);
     record_store_group.read(store, &record);
 }
 
@@ -257,9 +249,8 @@ static bool run_command(const struct ocf *ocf, size_t param, const char *verb,
 
 int pooler_run_pause(struct ocf *ocf)
 {
-    const struct database_kind *kind = ocf_kind(ocf);
     uint64_t until_ms =
-        ocf_now_ms() + (uint64_t)ocf_number(ocf, kind->pooler_timeout_param);
+        ocf_now_ms() + (uint64_t)ocf_number(ocf, DATABASE_POOLER_TIMEOUT);
     struct record_store_conn store;
     struct keys keys = keys_of(ocf, own_pooler());
     bool paused;
@@ -272,7 +263,7 @@ int pooler_run_pause(struct ocf *ocf)
              succeeded(DETAILS_ASK(&store, "SETEX", keys.pausing,
                                    PAUSING_LASTS_S, "1")) &&
              succeeded(DETAILS_ASK(&store, "INCR", keys.pauses)) &&
-             run_command(ocf, kind->pause_param, "pause", NULL, until_ms);
+             run_command(ocf, DATABASE_PAUSE, "pause", NULL, until_ms);
     if (paused)
         succeeded(DETAILS_ASK(&store, "DEL", keys.pausing));
     record_store_close(&store);
@@ -312,7 +303,6 @@ static bool has_addresses(const struct ocf *ocf)
 
 int pooler_run_resume(struct ocf *ocf)
 {
-    const struct database_kind *kind = ocf_kind(ocf);
     uint64_t until_ms = ocf_now_ms() + ADDRESS_MS;
     struct record_store_conn store;
     struct keys keys = keys_of(ocf, own_pooler());
@@ -324,7 +314,7 @@ int pooler_run_resume(struct ocf *ocf)
     /* After one connection that fails, PgBouncer rejects clients until another succeeds. */
     while (!has_addresses(ocf) && ocf_now_ms() < until_ms)
         poll(NULL, 0, POLL_MS);
-    resumed = run_command(ocf, kind->resume_param, "resume", NOT_PAUSED,
+    resumed = run_command(ocf, DATABASE_RESUME, "resume", NOT_PAUSED,
                           ocf_now_ms() + RESUME_MS);
     store.deadline_ms = ocf_now_ms() + GROUP_MS;
     if (resumed && debt.pauses[0] != '\0')

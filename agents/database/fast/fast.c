@@ -17,9 +17,7 @@ enum { PAUSE_MS = 2, ASSESSMENT_MS = 1000 };
 
 bool fast_is_wanted(const struct ocf *ocf)
 {
-    const struct database_kind *kind = ocf_kind(ocf);
-
-    return strcmp(ocf_text(ocf, kind->failover_param), "fast") == 0;
+    return strcmp(ocf_text(ocf, DATABASE_FAILOVER), "fast") == 0;
 }
 
 const char *fast_path(const struct ocf *ocf, const char *name,

@@ -52,13 +52,12 @@ static void close_source(struct resident *resident, enum source source)
  * the reply. NULL: the group does not run. */
 static struct ctl *send_with_key(const struct ocf *ocf, const char *command)
 {
-    const struct database_kind *kind = ocf_kind(ocf);
     char path[PATH_MAX], key[PATH_MAX];
     struct buf text = {0};
     struct ctl *ctl;
 
     snprintf(path, sizeof path, "%s/%s.sock", paths_run_dir(),
-             ocf_text(ocf, kind->group_param));
+             ocf_text(ocf, DATABASE_GROUP));
     snprintf(key, sizeof key, RECORD_KEY, ocf_instance(ocf));
     if (ctl_open(&ctl, path, ocf_now_ms() + CONNECT_MS) != 0)
         return NULL;
@@ -328,10 +327,9 @@ static void open_sources(struct resident *resident, const sigset_t *signals)
 
 static void serve(const struct ocf *ocf, const sigset_t *signals)
 {
-    const struct database_kind *kind = ocf_kind(ocf);
-    struct resident resident = {.ocf = ocf,
-                                .core = resident_core_new((uint64_t)ocf_number(
-                                    ocf, kind->lease_param))};
+    struct resident resident = {
+        .ocf = ocf,
+        .core = resident_core_new((uint64_t)ocf_number(ocf, DATABASE_LEASE))};
 
     fast_path(ocf, "callback", resident.callback);
     open_sources(&resident, signals);

@@ -51,7 +51,6 @@ struct step {
 struct step_grant step_ask_lease(const struct ocf *ocf, struct ctl **ctl,
                                  uint64_t ms)
 {
-    const struct database_kind *kind = ocf_kind(ocf);
     uint64_t until_ms = ocf_now_ms() + ms + ANSWER_MS;
     struct step_grant grant = {.wait_ms = ms / 4};
     char path[PATH_MAX], number[24];
@@ -59,7 +58,7 @@ struct step_grant step_ask_lease(const struct ocf *ocf, struct ctl **ctl,
     struct redisReply *reply = NULL;
 
     snprintf(path, sizeof path, "%s/%s.ctl", paths_run_dir(),
-             ocf_text(ocf, kind->group_param));
+             ocf_text(ocf, DATABASE_GROUP));
     snprintf(number, sizeof number, "%" PRIu64, ms);
     if ((*ctl == NULL && ctl_open(ctl, path, until_ms) != 0) ||
         ctl_command(*ctl, until_ms, 4, argv, &reply) != 0) {
@@ -121,7 +120,7 @@ static uint64_t lease_ms(struct step *step, bool counts)
 {
     struct record_store_conn *store = &step->action.store;
     const struct ocf *ocf = step->action.ocf;
-    uint64_t ms = (uint64_t)ocf_number(ocf, step->action.kind->lease_param);
+    uint64_t ms = (uint64_t)ocf_number(ocf, DATABASE_LEASE);
     struct redisReply *reply;
     char key[KEY_BYTES];
     long alarms = 0;
@@ -234,7 +233,7 @@ static void find_scope(struct step *step)
     if (kind->other_ports != NULL)
         kind->other_ports(ocf, others);
     len = snprintf(scope, GUARD_SCOPE_BYTES, "%.0u %.0u %.0u %s", ports[0],
-                   ports[1], (unsigned)ocf_number(ocf, kind->agent_port_param),
+                   ports[1], (unsigned)ocf_number(ocf, DATABASE_AGENT_PORT),
                    others);
     if (ports[0] == 0 && ports[1] == 0)
         step->guard_trouble = "the server's port is not known";
@@ -248,13 +247,15 @@ static void begin(struct step *step, struct ocf *ocf)
     char *rest = NULL;
 
     action_begin(&step->action, ocf);
+    step->action.database.purpose = DATABASE_TO_TEND;
+    step->action.database.urgent = true;
     step->facts = (unsigned)strtoul(facts != NULL ? facts : "", &rest, 10);
     step->guard_trouble = rest + strspn(rest, " ");
     if (step->action.store.health_lasts_ms < HEALTH_MS)
         step->action.store.health_lasts_ms = HEALTH_MS;
     step->order.wanted = fast_is_wanted(ocf);
     find_scope(step);
-    if (!ocf_good(ocf, step->action.kind->lease_param))
+    if (!ocf_good(ocf, DATABASE_LEASE))
         step->guard_trouble = "failover_timeout must be from 200ms to 5s";
     step->lease = (struct failover_lease){
         .managed = (step->facts & STEP_MANAGED) != 0,

@@ -114,11 +114,10 @@ void placement_count(const struct database *database,
                      const struct record *record,
                      struct decision_policy *policy)
 {
-    const struct database_kind *kind = ocf_kind(database->ocf);
     const struct nodes *nodes = &database->nodes;
     const struct placement placement = {
         .resource = policy->resource,
-        .group = ocf_text(database->ocf, kind->group_param),
+        .group = ocf_text(database->ocf, DATABASE_GROUP),
         .record = record,
         .full = (int64_t)record->count >= ocf_meta("clone_max", NODES_MAX)};
     char *names = policy->unreported;

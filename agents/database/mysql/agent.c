@@ -42,8 +42,8 @@ static const char *clash(const struct ocf *ocf, size_t *param)
     if ((in_place || *ocf_text(ocf, MYSQL_COPY_COMMAND) != '\0') &&
         mysql_config_product(ocf, too_old) == MYSQL_ORACLE)
         return "must not be set: it works only with MariaDB";
-    *param = MYSQL_STRICT;
-    if (ocf_number(ocf, MYSQL_STRICT) != 0 && !mysql_param_is_semi(ocf))
+    *param = DATABASE_STRICT;
+    if (ocf_number(ocf, DATABASE_STRICT) != 0 && !mysql_param_is_semi(ocf))
         return "must be false with sync=async";
     *param = MYSQL_STANDBYS;
     if (ocf_number(ocf, MYSQL_STANDBYS) == 1)
@@ -97,25 +97,11 @@ static unsigned copy_port(void *context)
 }
 
 static const struct database_kind kind = {.driver = &mysql_driver,
-                                          .group_param = MYSQL_GROUP,
-                                          .loss_param = MYSQL_LOSS,
-                                          .nofailover_param = MYSQL_NOFAILOVER,
-                                          .nosync_param = MYSQL_NOSYNC,
                                           .missing_package = missing_package,
-                                          .agent_port_param = MYSQL_AGENT_PORT,
                                           .check = mysql_start_check,
-                                          .strict_param = MYSQL_STRICT,
-                                          .addresses_param = MYSQL_ADDRESSES,
                                           .port = port,
                                           .other_ports = mysql_listeners_scope,
                                           .copy_port = copy_port,
-                                          .failover_param = MYSQL_FAILOVER,
-                                          .lease_param = MYSQL_LEASE,
-                                          .poolers_param = MYSQL_POOLERS,
-                                          .pause_param = MYSQL_PAUSE,
-                                          .resume_param = MYSQL_RESUME,
-                                          .pooler_timeout_param =
-                                              MYSQL_POOLER_TIMEOUT,
                                           .hangs = hangs,
                                           .answers = mysql_session_answers,
                                           .find_unmanaged = find_unmanaged,

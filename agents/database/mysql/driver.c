@@ -149,7 +149,7 @@ static int stop_replication(struct mysql_session *session)
  * is being replaced, whose standbys may have left, and Pacemaker's actions wait for it. */
 static uint64_t patience_ms(const struct mysql_session *session)
 {
-    return strcmp(ocf_action_name(session->ocf), "step") == 0
+    return session->database->urgent
                ? 0
                : budget_end_ms(session->database, BUDGET_QUICK);
 }

@@ -11,7 +11,7 @@ bool mysql_group_read(const struct database *database, struct record *record)
     struct record_store_conn store;
     bool ok;
 
-    record_store_open(&store, ocf_text(database->ocf, MYSQL_GROUP),
+    record_store_open(&store, ocf_text(database->ocf, DATABASE_GROUP),
                       ocf_instance(database->ocf),
                       budget_within_ms(database, BUDGET_WAIT, GROUP_MS));
     ok = record_store_group.read(&store, record) == 0;

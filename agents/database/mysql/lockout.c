@@ -73,7 +73,7 @@ bool mysql_lockout_lift(struct mysql_conn *conn)
 static void open_store(const struct database *database,
                        struct record_store_conn *store)
 {
-    record_store_open(store, ocf_text(database->ocf, MYSQL_GROUP),
+    record_store_open(store, ocf_text(database->ocf, DATABASE_GROUP),
                       ocf_instance(database->ocf),
                       budget_end_ms(database, BUDGET_RECORD));
 }

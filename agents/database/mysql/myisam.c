@@ -118,15 +118,13 @@ void mysql_myisam_report(const struct ocf *ocf, struct driver_status *status)
 }
 
 /* A promotion that has to wait goes on in the monitors, and in the resident process's steps. */
-static bool is_being_promoted(const struct ocf *ocf)
+static bool is_being_promoted(const struct database *database)
 {
-    const char *action = ocf_action_name(ocf);
     struct program_seen program;
 
-    if (strcmp(action, "promote") != 0 && strcmp(action, "monitor") != 0 &&
-        strcmp(action, "step") != 0)
+    if (database->purpose != DATABASE_TO_TEND)
         return false;
-    program_look(ocf, &program);
+    program_look(database->ocf, &program);
     return program.promoted;
 }
 
@@ -137,8 +135,8 @@ int mysql_myisam_bar_promotion(const struct database *database)
     struct record record;
 
     if (!mysql_paths_read(ocf, MYSQL_IN_DATA, EMPTIED, table, sizeof table) ||
-        strcmp(ocf_text(ocf, MYSQL_LOSS), "promote") == 0 ||
-        !is_being_promoted(ocf) ||
+        strcmp(ocf_text(ocf, DATABASE_LOSS), "promote") == 0 ||
+        !is_being_promoted(database) ||
         (mysql_group_read(database, &record) &&
          strcmp(record.primary, database->self) == 0))
         return 0;

@@ -5,7 +5,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agents/database/param.h"
 #include "lib/secret.h"
 
 static bool is_account(const char *text)
@@ -56,19 +55,12 @@ static const char account_allowed[] =
 bool mysql_param_acknowledges(const struct ocf *ocf, const char *node)
 {
     return mysql_param_is_semi(ocf) &&
-           !node_list_has(ocf_text(ocf, MYSQL_NOSYNC), node);
+           !node_list_has(ocf_text(ocf, DATABASE_NOSYNC), node);
 }
 
 const struct ocf_param mysql_param_table[MYSQL_PARAMS] = {
-    [MYSQL_GROUP] = DATABASE_PARAM_GROUP,
+#include "agents/database/param.def"
     [MYSQL_SYNC] = DATABASE_PARAM_SYNC("sync", "semi"),
-    [MYSQL_LOSS] = DATABASE_PARAM_LOSS,
-    [MYSQL_NOFAILOVER] = DATABASE_PARAM_NOFAILOVER,
-    [MYSQL_NOSYNC] = DATABASE_PARAM_NOSYNC,
-    [MYSQL_POOLERS] = DATABASE_PARAM_POOLERS,
-    [MYSQL_PAUSE] = DATABASE_PARAM_PAUSE,
-    [MYSQL_RESUME] = DATABASE_PARAM_RESUME,
-    [MYSQL_POOLER_TIMEOUT] = DATABASE_PARAM_POOLER_TIMEOUT,
     [MYSQL_BINARY] = DATABASE_PARAM_PATH(
         "binary", NULL, "Server executable",
         "By default, the agent searches the Debian and RHEL "
@@ -158,8 +150,6 @@ const struct ocf_param mysql_param_table[MYSQL_PARAMS] = {
         "The first line is the password, at most 32 bytes long. It must be the "
         "same on all nodes, and the file must be readable only by root."),
     [MYSQL_REPLICATION_PORT] = DATABASE_PARAM_PORT("replication_port", "3306"),
-    [MYSQL_AGENT_PORT] = DATABASE_PARAM_AGENT_PORT,
-    [MYSQL_ADDRESSES] = DATABASE_PARAM_ADDRESSES,
     [MYSQL_MAX_LAG] =
         {.name = "max_slave_lag",
          .type = OCF_TYPE_INTEGER,
@@ -169,9 +159,6 @@ const struct ocf_param mysql_param_table[MYSQL_PARAMS] = {
          .shortdesc = "Maximum replication lag, in seconds",
          .longdesc = "A standby with more lag is reported as not replicating, "
                      "and other standbys are preferred for promotion."},
-    [MYSQL_STRICT] = DATABASE_PARAM_STRICT,
-    [MYSQL_FAILOVER] = DATABASE_PARAM_FAILOVER,
-    [MYSQL_LEASE] = DATABASE_PARAM_LEASE,
     [MYSQL_STANDBYS] = DATABASE_PARAM_STANDBYS("MariaDB allows only 1."),
     [MYSQL_ADMIN_PORT] =
         {.name = "admin_port",

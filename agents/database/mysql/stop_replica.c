@@ -33,7 +33,7 @@ bool mysql_stop_replica(struct mysql_session *session, const char *threads)
 {
     const struct ocf *ocf = session->ocf;
     const struct passwd *user =
-        strcmp(ocf_text(ocf, MYSQL_FAILOVER), "fast") == 0
+        strcmp(ocf_text(ocf, DATABASE_FAILOVER), "fast") == 0
             ? getpwnam(ocf_text(ocf, MYSQL_USER))
             : NULL;
     bool hurries = user != NULL && mysql_source_query(session->conn);

@@ -152,22 +152,8 @@ static unsigned port(void *context)
 }
 
 static const struct database_kind kind = {.driver = &pgsql_driver,
-                                          .group_param = PGSQL_GROUP,
-                                          .loss_param = PGSQL_LOSS,
-                                          .nofailover_param = PGSQL_NOFAILOVER,
-                                          .nosync_param = PGSQL_NOSYNC,
                                           .missing_package = missing_package,
-                                          .agent_port_param = PGSQL_AGENT_PORT,
-                                          .strict_param = PGSQL_STRICT,
-                                          .addresses_param = PGSQL_ADDRESSES,
                                           .port = port,
-                                          .failover_param = PGSQL_FAILOVER,
-                                          .lease_param = PGSQL_LEASE,
-                                          .poolers_param = PGSQL_POOLERS,
-                                          .pause_param = PGSQL_PAUSE,
-                                          .resume_param = PGSQL_RESUME,
-                                          .pooler_timeout_param =
-                                              PGSQL_POOLER_TIMEOUT,
                                           .check = check,
                                           .answers = answers,
                                           .find_unmanaged = find_unmanaged,

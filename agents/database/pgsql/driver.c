@@ -334,7 +334,7 @@ static int set_source_if_same(struct pgsql_session *session, const char *node)
 /* For an isolated server that accepts queries. */
 static int prepare_to_follow(struct pgsql_session *session)
 {
-    if (strcmp(ocf_text(session->ocf, PGSQL_FAILOVER), "fast") == 0)
+    if (strcmp(ocf_text(session->ocf, DATABASE_FAILOVER), "fast") == 0)
         pgsql_standby_settings_join(session);
     if (ocf_given(session->ocf, PGSQL_RESTORE) &&
         !pgsql_session_set(session, "restore_command",
@@ -573,9 +573,9 @@ static void await_standby(struct pgsql_session *session)
     uint64_t until_ms =
         budget_within_ms(session->database, BUDGET_WAIT, STANDBY_MS);
 
-    if (strcmp(ocf_action_name(session->ocf), "step") != 0 ||
-        ocf_given(session->ocf, PGSQL_AGENT_PORT) ||
-        ocf_given(session->ocf, PGSQL_RESUME))
+    if (!session->database->urgent ||
+        ocf_given(session->ocf, DATABASE_AGENT_PORT) ||
+        ocf_given(session->ocf, DATABASE_RESUME))
         return;
     while (ocf_now_ms() < until_ms &&
            pgsql_conn_holds(

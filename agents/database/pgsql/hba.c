@@ -30,8 +30,8 @@ static bool list_peers(const struct ocf *ocf, bool tls, char peers[PEERS_BYTES])
         (size_t)snprintf(peers, PEERS_BYTES, "%s %s", tls ? "hostssl" : "host",
                          ocf_text(ocf, PGSQL_REPUSER));
     if (nodes_read_links(paths_corosync_conf(),
-                         ocf_given(ocf, PGSQL_ADDRESSES)
-                             ? ocf_text(ocf, PGSQL_ADDRESSES)
+                         ocf_given(ocf, DATABASE_ADDRESSES)
+                             ? ocf_text(ocf, DATABASE_ADDRESSES)
                              : "",
                          &nodes) != 0)
         return false;

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "agents/database/actions/pooler.h"
-#include "agents/database/param.h"
 
 /* PostgreSQL truncates longer names. */
 static bool is_role(const char *text)
@@ -24,20 +23,10 @@ static bool is_conninfo(const char *text)
     }
 
 const struct ocf_param pgsql_param_table[PGSQL_PARAMS] = {
-    [PGSQL_GROUP] = DATABASE_PARAM_GROUP,
+#include "agents/database/param.def"
     [PGSQL_MODE] = DATABASE_PARAM_SYNC("rep_mode", "sync"),
-    [PGSQL_STRICT] = DATABASE_PARAM_STRICT,
-    [PGSQL_FAILOVER] = DATABASE_PARAM_FAILOVER,
-    [PGSQL_LEASE] = DATABASE_PARAM_LEASE,
     [PGSQL_STANDBYS] = DATABASE_PARAM_STANDBYS(
         "It must be less than the number of nodes, and 1 with rep_mode=async."),
-    [PGSQL_LOSS] = DATABASE_PARAM_LOSS,
-    [PGSQL_NOFAILOVER] = DATABASE_PARAM_NOFAILOVER,
-    [PGSQL_NOSYNC] = DATABASE_PARAM_NOSYNC,
-    [PGSQL_POOLERS] = DATABASE_PARAM_POOLERS,
-    [PGSQL_PAUSE] = DATABASE_PARAM_PAUSE,
-    [PGSQL_RESUME] = DATABASE_PARAM_RESUME,
-    [PGSQL_POOLER_TIMEOUT] = DATABASE_PARAM_POOLER_TIMEOUT,
     [PGSQL_PGCTL] = DATABASE_PARAM_PATH(
         "pgctl", NULL, "Any program of the PostgreSQL version to run",
         "The agent runs postgres, initdb and pg_basebackup from the same "
@@ -73,8 +62,6 @@ const struct ocf_param pgsql_param_table[PGSQL_PARAMS] = {
          .longdesc = "Standbys must reach it at the address that Corosync uses "
                      "for the node. * means all addresses."},
     [PGSQL_PGPORT] = DATABASE_PARAM_PORT("pgport", "5432"),
-    [PGSQL_AGENT_PORT] = DATABASE_PARAM_AGENT_PORT,
-    [PGSQL_ADDRESSES] = DATABASE_PARAM_ADDRESSES,
     [PGSQL_SOCKETDIR] = DATABASE_PARAM_PATH(
         "socketdir", NULL, "Directory of the socket for local clients",
         "If it is not set, unix_socket_directories applies."),
@@ -195,8 +182,8 @@ const char *pgsql_param_clash(const struct ocf *ocf, size_t *param)
 
     if (why != NULL || pgsql_param_is_sync(ocf))
         return why;
-    *param = PGSQL_STRICT;
-    if (ocf_number(ocf, PGSQL_STRICT) != 0)
+    *param = DATABASE_STRICT;
+    if (ocf_number(ocf, DATABASE_STRICT) != 0)
         return "must be false with rep_mode=async";
     *param = PGSQL_STANDBYS;
     return ocf_number(ocf, PGSQL_STANDBYS) > 1 ? "must be 1 with rep_mode=async"

@@ -89,7 +89,7 @@ static redisReply *ask(const struct pgsql_session *session,
     int rc;
 
     record_store_open(
-        &store, ocf_text(ocf, PGSQL_GROUP), ocf_instance(ocf),
+        &store, ocf_text(ocf, DATABASE_GROUP), ocf_instance(ocf),
         budget_within_ms(session->database, BUDGET_WAIT, GROUP_MS));
     rc = ctl_ask(store.path, store.deadline_ms, command->count,
                  (const char *const *)command->words, &reply);

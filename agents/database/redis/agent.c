@@ -63,35 +63,22 @@ static unsigned port(void *context)
         NULL, 10);
 }
 
-static const struct database_kind kind = {
-    .driver = &redis_driver,
-    .group_param = REDIS_GROUP,
-    .loss_param = REDIS_LOSS,
-    .nofailover_param = REDIS_NOFAILOVER,
-    .nosync_param = REDIS_NOSYNC,
-    .missing_package = missing_package,
-    .agent_port_param = REDIS_AGENT_PORT,
-    .strict_param = REDIS_STRICT,
-    .addresses_param = REDIS_ADDRESSES,
-    .port = port,
-    .failover_param = REDIS_FAILOVER,
-    .lease_param = REDIS_LEASE,
-    .poolers_param = REDIS_POOLERS,
-    .pause_param = REDIS_PAUSE,
-    .resume_param = REDIS_RESUME,
-    .pooler_timeout_param = REDIS_POOLER_TIMEOUT,
-    .answers = redis_session_answers,
-    .find_unmanaged = redis_paths_find_unmanaged,
-    .stop_signal = SIGTERM,
+static const struct database_kind kind = {.driver = &redis_driver,
+                                          .missing_package = missing_package,
+                                          .port = port,
+                                          .answers = redis_session_answers,
+                                          .find_unmanaged =
+                                              redis_paths_find_unmanaged,
+                                          .stop_signal = SIGTERM,
 
-    .check = redis_paths_check,
-    .acks = acks,
-    .client_ports = client_ports,
-    .examine = redis_inventory_take,
-    .enter = redis_session_enter,
-    .leave = redis_session_leave,
-    .begin = redis_start_server,
-    .lag = redis_status_lag};
+                                          .check = redis_paths_check,
+                                          .acks = acks,
+                                          .client_ports = client_ports,
+                                          .examine = redis_inventory_take,
+                                          .enter = redis_session_enter,
+                                          .leave = redis_session_leave,
+                                          .begin = redis_start_server,
+                                          .lag = redis_status_lag};
 
 const struct ocf_agent agents_redis = {
     .name = "redis",

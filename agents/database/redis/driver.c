@@ -43,7 +43,7 @@ static int demote(void *context)
          !REDIS_COMMAND(redis->conn, "CLIENT", "KILL", "TYPE", "pubsub")))
         return redis_session_fail(redis, "cannot disconnect the clients");
     /* No rewrite may begin now: an AOF that changes after a stop counts as foreign. */
-    if (strcmp(ocf_action_name(redis->ocf), "stop") == 0 &&
+    if (redis->database->purpose == DATABASE_TO_STOP &&
         !REDIS_COMMAND(redis->conn, "CONFIG", "SET",
                        "auto-aof-rewrite-percentage", "0"))
         return redis_session_fail(redis, "cannot disable AOF rewrites");
@@ -201,7 +201,7 @@ static int promote(void *context, uint64_t term)
 {
     struct redis_session *redis = context;
     bool despite_loss =
-        strcmp(ocf_text(redis->ocf, REDIS_LOSS), "promote") == 0;
+        strcmp(ocf_text(redis->ocf, DATABASE_LOSS), "promote") == 0;
     const char *gap;
     int rc = await_aof(redis);
 
@@ -232,7 +232,7 @@ static int promote(void *context, uint64_t term)
         rc = redis_observe_save(redis, REDIS_PRIMARY);
     if (rc == 0)
         rc = redis_sync_set_min_replicas(
-            redis, ocf_number(redis->ocf, REDIS_STRICT) != 0);
+            redis, ocf_number(redis->ocf, DATABASE_STRICT) != 0);
     return rc != 0 ? rc : redis_observe_server(redis);
 }
 

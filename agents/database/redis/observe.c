@@ -246,7 +246,7 @@ int redis_observe_save(struct redis_session *redis, enum redis_state state)
     history->stopped = state == REDIS_ISOLATED &&
                        (durable || !info->aof_enabled) &&
                        !info->aof_rewriting && !info->saving &&
-                       strcmp(ocf_action_name(redis->ocf), "stop") == 0;
+                       redis->database->purpose == DATABASE_TO_STOP;
     if (state != REDIS_STANDBY && state != REDIS_COPYING) {
         history->old_id[0] = '\0';
         history->source_base.count = 0;

@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-#include "agents/database/param.h"
-
 static bool is_file_name(const char *text)
 {
     return names_is_name(text, "-_.", 100);
@@ -31,17 +29,7 @@ static const char file_allowed[] =
     "letters, digits, '-', '_', '.'; first a letter or digit";
 
 const struct ocf_param redis_param_table[REDIS_PARAMS] = {
-    [REDIS_GROUP] = DATABASE_PARAM_GROUP,
-    [REDIS_LOSS] = DATABASE_PARAM_LOSS,
-    [REDIS_NOFAILOVER] = DATABASE_PARAM_NOFAILOVER,
-    [REDIS_NOSYNC] = DATABASE_PARAM_NOSYNC,
-    [REDIS_POOLERS] = DATABASE_PARAM_POOLERS,
-    [REDIS_PAUSE] = DATABASE_PARAM_PAUSE,
-    [REDIS_RESUME] = DATABASE_PARAM_RESUME,
-    [REDIS_POOLER_TIMEOUT] = DATABASE_PARAM_POOLER_TIMEOUT,
-    [REDIS_STRICT] = DATABASE_PARAM_STRICT,
-    [REDIS_FAILOVER] = DATABASE_PARAM_FAILOVER,
-    [REDIS_LEASE] = DATABASE_PARAM_LEASE,
+#include "agents/database/param.def"
     [REDIS_BIN] = DATABASE_PARAM_PATH("bin", NULL, "Path of the server binary",
                                       "Default: /usr/bin/redis-server, or else "
                                       "/usr/bin/valkey-server."),
@@ -94,8 +82,6 @@ const struct ocf_param redis_param_table[REDIS_PARAMS] = {
                      "same syntax. It must include the address that Corosync "
                      "uses for the node, because the other nodes connect to "
                      "that."},
-    [REDIS_AGENT_PORT] = DATABASE_PARAM_AGENT_PORT,
-    [REDIS_ADDRESSES] = DATABASE_PARAM_ADDRESSES,
     [REDIS_USERNAME] =
         {.name = "username",
          .type = OCF_TYPE_STRING,

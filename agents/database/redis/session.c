@@ -280,7 +280,7 @@ struct record *redis_session_record(const struct redis_session *redis)
     struct record *record = mem_calloc(1, sizeof *record);
     struct record_store_conn store;
 
-    record_store_open(&store, ocf_text(redis->ocf, REDIS_GROUP),
+    record_store_open(&store, ocf_text(redis->ocf, DATABASE_GROUP),
                       ocf_instance(redis->ocf),
                       budget_action_ms(redis->ocf, BUDGET_LAST));
     if (record_store_group.read(&store, record) != 0) {
