@@ -11,7 +11,8 @@ include $(top_srcdir)/agents/database/kinds.mk
 
 # What the agents of databases store in a replica group; the tool reads it, too.
 noinst_LIBRARIES += librecord.a
-librecord_a_SOURCES = \
+librecord_a_SOURCES = agents/database/flow/keys.h \
+	agents/database/rules/compat.c agents/database/rules/compat.h \
 	agents/database/rules/health.c agents/database/rules/health.h \
 	agents/database/report/inventory.c agents/database/report/inventory.h \
 	agents/database/rules/node_list.c agents/database/rules/node_list.h \

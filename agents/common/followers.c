@@ -1,8 +1,10 @@
 #include "agents/common/followers.h"
 
+#include <arpa/inet.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <ifaddrs.h>
 #include <limits.h>
 #include <poll.h>
 #include <string.h>
@@ -242,4 +244,40 @@ bool followers_addresses(const struct ocf *ocf, char *text, size_t size)
     if (dir != NULL)
         closedir(dir);
     return used < size;
+}
+
+static bool is_configured(const struct ifaddrs *all, const char *address)
+{
+    struct in6_addr wanted;
+
+    for (; all != NULL; all = all->ifa_next) {
+        const struct sockaddr_in *v4 = (const void *)all->ifa_addr;
+        const struct sockaddr_in6 *v6 = (const void *)all->ifa_addr;
+
+        if (v4 != NULL && inet_pton(v4->sin_family, address, &wanted) == 1 &&
+            (v4->sin_family == AF_INET
+                 ? memcmp(&wanted, &v4->sin_addr, sizeof v4->sin_addr)
+                 : memcmp(&wanted, &v6->sin6_addr, sizeof wanted)) == 0)
+            return true;
+    }
+    return false;
+}
+
+int followers_count_absent(const struct ocf *ocf, struct buf *present)
+{
+    char text[16 * ADDRESS_BYTES], *rest = text;
+    struct ifaddrs *all = NULL;
+    int absent = 0;
+
+    if (!followers_addresses(ocf, text, sizeof text) ||
+        (*text != '\0' && getifaddrs(&all) != 0))
+        return -1;
+    for (const char *word; (word = strsep(&rest, " ")) != NULL;) {
+        if (!is_configured(all, word))
+            absent += *word != '\0';
+        else if (present != NULL)
+            buf_printf(present, "%s ", word);
+    }
+    freeifaddrs(all);
+    return absent;
 }

@@ -17,6 +17,7 @@
 #ifndef HOTWARM_AGENTS_COMMON_FOLLOWERS_H
 #define HOTWARM_AGENTS_COMMON_FOLLOWERS_H
 
+#include "lib/buf.h"
 #include "lib/ocf.h"
 
 /* --- for a follower --- */
@@ -56,5 +57,8 @@ int followers_watch_addresses(const struct ocf *ocf);
 
 /* With a space after each. False: they do not fit. */
 bool followers_addresses(const struct ocf *ocf, char *text, size_t size);
+
+/* How many are on no interface; -1: not known. Adds the others to `present`, which may be NULL. */
+int followers_count_absent(const struct ocf *ocf, struct buf *present);
 
 #endif

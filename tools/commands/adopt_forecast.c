@@ -178,9 +178,11 @@ bool adopt_forecast(const struct record_change *change)
     forecast.found = mem_calloc(forecast.count, sizeof *forecast.found);
     /* One that cannot be read counts as not examined. */
     TREE_EACH (member, change->result, "members")
-        record_store_read_inventory(change->store,
-                                    tree_get_text(member, "node"),
-                                    &forecast.found[member_at]);
+        inventory_parse(record_store_text(GROUP_QUERY(
+                            change->store, "GET",
+                            GROUP_KEY(change->store, INVENTORY_KEY,
+                                      tree_get_text(member, "node")))),
+                        &forecast.found[member_at]);
     named = find(&forecast, change->node);
     examined = named != NULL && named->at_ms != 0;
     if (examined)

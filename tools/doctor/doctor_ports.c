@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agents/database/flow/keys.h"
 #include "agents/database/report/ports.h"
 #include "lib/ctl.h"
 #include "lib/knock.h"

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/database/flow/keys.h"
 #include "agents/database/pgsql/slot_list.h"
 #include "lib/ctl.h"
 #include "tools/output/findings.h"

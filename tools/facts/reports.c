@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agents/database/flow/keys.h"
 #include "agents/database/report/details.h"
 #include "agents/database/report/events.h"
 #include "lib/mem.h"

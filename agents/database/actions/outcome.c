@@ -25,7 +25,8 @@ enum failover_result outcome_publish(struct action *action,
         events_note_primary(action, result);
     action_publish(action, result, primary, degraded);
     if (failover->opened && failover->serves && action->store.publishes)
-        record_store_publish(&action->store);
+        GROUP_QUERY(&action->store, "PUBLISH",
+                    GROUP_KEY(&action->store, RECORD_KEY, NULL), "opened");
     /* A notification has taken the role meanwhile, so the record that was read is out of date. */
     if (had && !followers_is_promoted(ocf_instance(action->ocf)))
         return result;

@@ -1,8 +1,6 @@
 #include "agents/database/actions/pooler.h"
 
-#include <arpa/inet.h>
 #include <fcntl.h>
-#include <ifaddrs.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -16,17 +14,13 @@
 #include "agents/common/followers.h"
 #include "agents/common/launch.h"
 #include "agents/database/fast/fast.h"
-#include "agents/database/fast/guard.h"
-#include "agents/database/param.h"
-#include "agents/database/report/details.h"
 
 enum {
     RESUME_MS = 10000,
     ADDRESS_MS = 2000,
     GROUP_MS = 1000,
     GRACE_MS = 200, /* for a pause to start, and to report its own time-out */
-    POLL_MS = 2,
-    KEY_BYTES = RECORD_STORE_PATH_BYTES + DATABASE_POOLERS_BYTES
+    POLL_MS = 2
 };
 
 #define VARIABLE "HOTWARM_POOLER"
@@ -35,10 +29,6 @@ enum {
 /* PgBouncer's error for a RESUME that has nothing to do. */
 #define NOT_PAUSED "is not paused"
 
-struct keys {
-    char pauses[KEY_BYTES], resumed[KEY_BYTES], pausing[KEY_BYTES];
-};
-
 struct debt {
     bool owed;       /* the pooler may be paused */
     char pauses[24]; /* what a resume settles; "": nothing */
@@ -46,30 +36,13 @@ struct debt {
 
 /* --- what the group knows --- */
 
-static struct keys keys_of(const struct ocf *ocf, const char *pooler)
-{
-    const char *name = ocf_instance(ocf);
-    struct keys keys;
-
-    snprintf(keys.pauses, KEY_BYTES, "hotwarm:pauses:%s:%s", name, pooler);
-    snprintf(keys.resumed, KEY_BYTES, "hotwarm:resumed:%s:%s", name, pooler);
-    snprintf(keys.pausing, KEY_BYTES, "hotwarm:pausing:%s:%s", name, pooler);
-    return keys;
-}
-
-static bool succeeded(struct redisReply *reply)
-{
-    bool good = reply != NULL && reply->type != REDIS_REPLY_ERROR;
-
-    freeReplyObject(reply);
-    return good;
-}
-
 static struct debt read_debt(struct record_store_conn *store,
-                             const struct keys *keys)
+                             const char *pooler)
 {
-    struct redisReply *reply =
-        DETAILS_ASK(store, "MGET", keys->pauses, keys->resumed, keys->pausing);
+    const struct redisReply *reply =
+        GROUP_ASK(store, "MGET", GROUP_KEY(store, PAUSES_KEY, pooler),
+                  GROUP_KEY(store, RESUMED_KEY, pooler),
+                  GROUP_KEY(store, PAUSING_KEY, pooler));
     struct debt debt = {.owed = false};
 
     if (reply != NULL && reply->elements == 3 &&
@@ -81,7 +54,6 @@ static struct debt read_debt(struct record_store_conn *store,
         if (debt.owed && reply->element[2]->str == NULL)
             snprintf(debt.pauses, sizeof debt.pauses, "%s", pauses);
     }
-    freeReplyObject(reply);
     return debt;
 }
 
@@ -109,7 +81,7 @@ static size_t list_poolers(const struct ocf *ocf,
 static pid_t start(const struct ocf *ocf, bool resumes, size_t number,
                    const char *pooler)
 {
-    char text[KEY_BYTES], path[PATH_MAX];
+    char text[sizeof VARIABLE + DATABASE_POOLERS_BYTES], path[PATH_MAX];
     pid_t pid = -1;
     int lock;
 
@@ -177,9 +149,8 @@ void pooler_resume(struct action *action)
                        : 0;
 
     for (size_t i = 0; i < count; i++) {
-        struct keys keys = keys_of(action->ocf, poolers[i]);
-
-        if (action->failover.opened || read_debt(&action->store, &keys).owed)
+        if (action->failover.opened ||
+            read_debt(&action->store, poolers[i]).owed)
             start(action->ocf, true, i, poolers[i]);
     }
 }
@@ -252,73 +223,43 @@ int pooler_run_pause(struct ocf *ocf)
     uint64_t until_ms =
         ocf_now_ms() + (uint64_t)ocf_number(ocf, DATABASE_POOLER_TIMEOUT);
     struct record_store_conn store;
-    struct keys keys = keys_of(ocf, own_pooler());
     bool paused;
 
     begin(ocf, &store, until_ms);
     while (flock(STDOUT_FILENO, LOCK_EX | LOCK_NB) != 0 &&
            ocf_now_ms() < until_ms)
         poll(NULL, 0, POLL_MS);
-    paused = ocf_now_ms() < until_ms &&
-             succeeded(DETAILS_ASK(&store, "SETEX", keys.pausing,
-                                   PAUSING_LASTS_S, "1")) &&
-             succeeded(DETAILS_ASK(&store, "INCR", keys.pauses)) &&
-             run_command(ocf, DATABASE_PAUSE, "pause", NULL, until_ms);
+    paused =
+        ocf_now_ms() < until_ms &&
+        GROUP_ASK(&store, "SETEX", GROUP_KEY(&store, PAUSING_KEY, own_pooler()),
+                  PAUSING_LASTS_S, "1") &&
+        GROUP_ASK(&store, "INCR",
+                  GROUP_KEY(&store, PAUSES_KEY, own_pooler())) &&
+        run_command(ocf, DATABASE_PAUSE, "pause", NULL, until_ms);
     if (paused)
-        succeeded(DETAILS_ASK(&store, "DEL", keys.pausing));
+        GROUP_ASK(&store, "DEL", GROUP_KEY(&store, PAUSING_KEY, own_pooler()));
     record_store_close(&store);
     return paused ? OCF_SUCCESS : OCF_ERR_GENERIC;
-}
-
-static bool is_configured(const struct ifaddrs *all, const char *address)
-{
-    struct in6_addr wanted;
-
-    for (; all != NULL; all = all->ifa_next) {
-        const struct sockaddr_in *v4 = (const void *)all->ifa_addr;
-        const struct sockaddr_in6 *v6 = (const void *)all->ifa_addr;
-
-        if (v4 != NULL && inet_pton(v4->sin_family, address, &wanted) == 1 &&
-            (v4->sin_family == AF_INET
-                 ? memcmp(&wanted, &v4->sin_addr, sizeof v4->sin_addr)
-                 : memcmp(&wanted, &v6->sin6_addr, sizeof wanted)) == 0)
-            return true;
-    }
-    return false;
-}
-
-static bool has_addresses(const struct ocf *ocf)
-{
-    char text[GUARD_SCOPE_BYTES], *rest = text;
-    struct ifaddrs *all;
-    bool has = true;
-
-    if (!followers_addresses(ocf, text, sizeof text) || getifaddrs(&all) != 0)
-        return true;
-    for (const char *word; has && (word = strsep(&rest, " ")) != NULL;)
-        has = *word == '\0' || is_configured(all, word);
-    freeifaddrs(all);
-    return has;
 }
 
 int pooler_run_resume(struct ocf *ocf)
 {
     uint64_t until_ms = ocf_now_ms() + ADDRESS_MS;
     struct record_store_conn store;
-    struct keys keys = keys_of(ocf, own_pooler());
     struct debt debt;
     bool resumed;
 
     begin(ocf, &store, ocf_now_ms() + GROUP_MS);
-    debt = read_debt(&store, &keys);
+    debt = read_debt(&store, own_pooler());
     /* After one connection that fails, PgBouncer rejects clients until another succeeds. */
-    while (!has_addresses(ocf) && ocf_now_ms() < until_ms)
+    while (followers_count_absent(ocf, NULL) > 0 && ocf_now_ms() < until_ms)
         poll(NULL, 0, POLL_MS);
     resumed = run_command(ocf, DATABASE_RESUME, "resume", NOT_PAUSED,
                           ocf_now_ms() + RESUME_MS);
     store.deadline_ms = ocf_now_ms() + GROUP_MS;
     if (resumed && debt.pauses[0] != '\0')
-        succeeded(DETAILS_ASK(&store, "SET", keys.resumed, debt.pauses));
+        GROUP_ASK(&store, "SET", GROUP_KEY(&store, RESUMED_KEY, own_pooler()),
+                  debt.pauses);
     record_store_close(&store);
     return resumed ? OCF_SUCCESS : OCF_ERR_GENERIC;
 }

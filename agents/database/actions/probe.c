@@ -7,32 +7,30 @@
 /* For each of three steps. */
 enum { STEP_MS = 2000 };
 
-static uint64_t step_deadline(const struct ocf *ocf)
-{
-    uint64_t until = ocf_now_ms() + STEP_MS;
-    uint64_t last = budget_action_ms(ocf, BUDGET_RECORD);
-
-    return until < last ? until : last;
-}
+#define WEEK_S "604800"
 
 void probe_report(struct ocf *ocf)
 {
     struct inventory inventory = {.at_ms = 0};
     struct action action;
     struct record record;
+    char text[INVENTORY_TEXT_BYTES];
 
     action_begin(&action, ocf);
-    action.store.deadline_ms = step_deadline(ocf);
+    action.store.deadline_ms = budget_soon_ms(ocf, BUDGET_RECORD, STEP_MS);
     if (action.kind->examine != NULL &&
         record_store_group.read(&action.store, &record) == 0 &&
         record.term == 0) {
         inventory.at_ms = action.failover.now_ms;
         inventory.running = action.kind->find_unmanaged(ocf) != 0;
-        action.database.deadline_ms = step_deadline(ocf);
+        action.database.deadline_ms =
+            budget_soon_ms(ocf, BUDGET_RECORD, STEP_MS);
         action.kind->examine(&action.database, &inventory);
-        action.store.deadline_ms = step_deadline(ocf);
-        if (record_store_write_inventory(&action.store, action.self,
-                                         &inventory) != 0)
+        action.store.deadline_ms = budget_soon_ms(ocf, BUDGET_RECORD, STEP_MS);
+        inventory_print(&inventory, text);
+        if (!GROUP_QUERY(&action.store, "SET",
+                         GROUP_KEY(&action.store, INVENTORY_KEY, action.self),
+                         text, "EX", WEEK_S))
             ocf_log(ocf, LOG_WARNING, "%s", action.store.why);
     }
     action_end(&action);

@@ -13,7 +13,6 @@
 #include "agents/database/fast/fast.h"
 #include "agents/database/fast/priority.h"
 #include "agents/database/fast/simulation.h"
-#include "agents/database/report/details.h"
 #include "agents/database/report/events.h"
 #include "agents/database/rules/state.h"
 #include "lib/lease_limits.h"
@@ -29,11 +28,9 @@ enum {
     LINGER_PAUSE_MS = 8,
     ANSWER_MS = 200,
     DOUBLINGS = 3,
-    ASSESS_NICE = 10,
-    KEY_BYTES = 2 * RECORD_STORE_PATH_BYTES
+    ASSESS_NICE = 10
 };
 
-#define ALARMS_KEY "hotwarm:alarms:%s"
 #define ALARMS_LAST_S "3600"
 
 struct step {
@@ -121,19 +118,14 @@ static uint64_t lease_ms(struct step *step, bool counts)
     struct record_store_conn *store = &step->action.store;
     const struct ocf *ocf = step->action.ocf;
     uint64_t ms = (uint64_t)ocf_number(ocf, DATABASE_LEASE);
-    struct redisReply *reply;
-    char key[KEY_BYTES];
-    long alarms = 0;
+    const char *key = GROUP_KEY(store, ALARMS_KEY, NULL);
+    long alarms;
 
-    snprintf(key, sizeof key, ALARMS_KEY, ocf_instance(ocf));
     if (counts) {
-        freeReplyObject(DETAILS_ASK(store, "INCR", key));
-        freeReplyObject(DETAILS_ASK(store, "EXPIRE", key, ALARMS_LAST_S));
+        GROUP_ASK(store, "INCR", key);
+        GROUP_ASK(store, "EXPIRE", key, ALARMS_LAST_S);
     }
-    reply = DETAILS_ASK(store, "GET", key);
-    if (reply != NULL && reply->type == REDIS_REPLY_STRING)
-        alarms = strtol(reply->str, NULL, 10);
-    freeReplyObject(reply);
+    alarms = strtol(record_store_text(GROUP_ASK(store, "GET", key)), NULL, 10);
     for (long i = 0; i < alarms && i < DOUBLINGS; i++)
         ms *= 2;
     return ms < LEASE_MAX_MS ? ms : LEASE_MAX_MS;
@@ -170,23 +162,21 @@ static void explain(struct step *step, const struct record *record)
         *step->guard_trouble != '\0'
             ? step->guard_trouble
             : failover_lease_obstacle(&action->failover, record, &step->lease);
-    struct redisReply *reply;
-    char key[KEY_BYTES];
+    const char *key = GROUP_KEY(&action->store, RECORD_FALLBACK_KEY, NULL);
+    const struct redisReply *reply;
 
-    snprintf(key, sizeof key, RECORD_FALLBACK_KEY, ocf_instance(action->ocf));
     /* The filter may yet fail. */
     if (why == NULL && step->order.wanted && !record_is_leased(record))
         return;
     if (why == NULL || !step->order.wanted)
         why = "";
-    reply = DETAILS_ASK(&action->store, "GETSET", key, why);
+    reply = GROUP_ASK(&action->store, "GETSET", key, why);
     if (reply != NULL && step->order.wanted &&
         (reply->str == NULL || strcmp(reply->str, why) != 0))
         ocf_log(action->ocf, LOG_NOTICE, "%s%s",
                 *why != '\0' ? "a failover has to wait for Pacemaker: "
                              : "a failover need not wait for Pacemaker",
                 why);
-    freeReplyObject(reply);
 }
 
 /* Keeps for the tool whether this standby would take a lease that ends. */
@@ -195,12 +185,10 @@ static void note_watch(struct step *step)
     struct action *action = &step->action;
     bool watches = step->order.order == FAILOVER_WATCH &&
                    (step->facts & STEP_UNRANKED) == 0;
-    char key[KEY_BYTES + RECORD_NAME_BYTES];
 
-    snprintf(key, sizeof key, HEALTH_WATCHES_KEY, ocf_instance(action->ocf),
-             action->self);
-    freeReplyObject(
-        DETAILS_ASK(&action->store, "SET", key, watches ? "1" : "0"));
+    GROUP_ASK(&action->store, "SET",
+              GROUP_KEY(&action->store, HEALTH_WATCHES_KEY, action->self),
+              watches ? "1" : "0");
 }
 
 /* False: the record cannot be read. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agents/database/flow/failover_steps.h"
+#include "agents/database/rules/compat.h"
 #include "agents/database/rules/members.h"
 
 /* Records that the node has data, in case it returns empty after a crash. True if *record
@@ -258,18 +259,6 @@ static int check_imports(struct failover *failover, const struct record *record,
     return 0;
 }
 
-/* An older agent has recorded its position without them. True if *record has changed. */
-static bool note_imports(struct record *record, const char *self,
-                         const struct driver_status *status)
-{
-    struct record_node *own = record_find(record, self);
-
-    if (position_has_imports(&own->position, &status->position))
-        return false;
-    own->position = status->position;
-    return true;
-}
-
 static bool is_donor(const struct record *record, const char *self)
 {
     for (size_t i = 0; i < record->count; i++) {
@@ -314,7 +303,8 @@ static int keep_following(struct failover *failover,
     *result = status->trouble[0] != '\0' ? FAILOVER_WAITS : FAILOVER_DONE;
     if (members_confirm(&next, failover->self, &status->position) ||
         note_first_write(&next, failover->self, status) ||
-        note_imports(&next, failover->self, status))
+        compat_note_imports(record_find(&next, failover->self),
+                            &status->position))
         return failover_write_record(failover, STATE_ON_UPDATE, record, &next);
     if (is_donor(record, failover->self) &&
         failover_copy_send(failover, record) != FAILOVER_DONE)

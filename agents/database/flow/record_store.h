@@ -6,9 +6,6 @@
  *
  *      record_store_open --> record_store_group.read … write --> record_store_close
  *
- *   hotwarm:appendix:RESOURCE repeats the record's appendix, where older agents do not drop
- *   it. health.h has the keys of each node's health.
- *
  *   With `publishes`, each change is announced on the channel that has the record's key as
  *   its name. The message is RECORD_STORE_ENDING while the primary's term is ending.
  *
@@ -21,6 +18,7 @@
 #define HOTWARM_AGENTS_DATABASE_FLOW_RECORD_STORE_H
 
 #include "agents/database/flow/failover.h"
+#include "agents/database/flow/keys.h"
 #include "agents/database/report/inventory.h"
 #include "lib/ctl.h"
 #include "lib/ocf.h"
@@ -29,15 +27,16 @@
 #define RECORD_STORE_CHANGED "changed"
 
 enum { RECORD_STORE_PATH_BYTES = 256, RECORD_STORE_WHY_BYTES = 256 };
+enum { GROUP_KEY_BYTES = RECORD_STORE_PATH_BYTES + DATABASE_POOLERS_BYTES };
 
 struct record_store_conn {
     char path[RECORD_STORE_PATH_BYTES];
-    char key[RECORD_STORE_PATH_BYTES], appendix_key[RECORD_STORE_PATH_BYTES];
     const char *resource;
     uint64_t deadline_ms;
     uint64_t health_lasts_ms;
     bool publishes;
     struct ctl *ctl;
+    struct redisReply *reply;         /* the last one */
     char why[RECORD_STORE_WHY_BYTES]; /* why the last call failed */
 };
 
@@ -49,20 +48,30 @@ void record_store_open(struct record_store_conn *store, const char *group,
                        const char *resource, uint64_t deadline_ms);
 void record_store_close(struct record_store_conn *store);
 
-/* Wakes those who wait for a change of the record. */
-void record_store_publish(struct record_store_conn *store);
+/* A key of keys.h, which lasts to the end of the block. `name` is NULL if it has only one place. */
+const char *record_store_key(char key[GROUP_KEY_BYTES], const char *format,
+                             const char *resource, const char *name);
+#define GROUP_KEY(store, format, name)                                         \
+    record_store_key((char[GROUP_KEY_BYTES]){0}, format, (store)->resource,    \
+                     name)
 
-/* As the functions of struct record_store. An inventory is kept for a week. */
-int record_store_read_inventory(struct record_store_conn *store,
-                                const char *node, struct inventory *inventory);
-int record_store_write_inventory(struct record_store_conn *store,
-                                 const char *node,
-                                 const struct inventory *inventory);
+/* Send a command. The reply lasts until the next one, and is NULL after any failure.
+ * GROUP_QUERY connects if necessary, and sets `why`. GROUP_ASK does neither: it is for what may
+ * be left out, so that a group that has failed in this action is not waited for again. */
+const struct redisReply *record_store_send(struct record_store_conn *store,
+                                           bool needed,
+                                           const char *const *argv);
+#define GROUP_QUERY(store, ...)                                                \
+    record_store_send(store, true, (const char *const[]){__VA_ARGS__, NULL})
+#define GROUP_ASK(store, ...)                                                  \
+    record_store_send(store, false, (const char *const[]){__VA_ARGS__, NULL})
 
-/* The addresses from which a node replicates, as hotwarm:addresses:RESOURCE:NODE. "": none. */
-int record_store_read_addresses(struct record_store_conn *store,
-                                const char *node, char *text, size_t size);
-int record_store_write_addresses(struct record_store_conn *store,
-                                 const char *node, const char *text);
+/* Of a reply; "" and 0 for NULL, and for a missing key. */
+const char *record_store_text(const struct redisReply *reply);
+long long record_store_number(const struct redisReply *reply);
+
+/* With GROUP_ASK: sets a key that expires with the health. */
+void record_store_report(struct record_store_conn *store, const char *key,
+                         const char *text);
 
 #endif

@@ -98,7 +98,9 @@ int mysql_lockout_announce(const struct database *database,
         return database_trouble(database, "%s", why);
     /* A primary that has excluded this node meanwhile did not know these addresses. */
     open_store(database, &store);
-    ok = record_store_write_addresses(&store, database->self, sources) == 0 &&
+    ok = GROUP_QUERY(&store, "SET",
+                     GROUP_KEY(&store, ADDRESSES_KEY, database->self),
+                     sources) &&
          record_store_group.read(&store, &record) == 0;
     record_store_close(&store);
     if (!ok)
@@ -170,9 +172,12 @@ static int find_addresses(const struct database *database,
                                                               : found->admitted;
         char more[MYSQL_HOSTS_BYTES] = "";
 
-        if (strcasecmp(name, database->self) != 0)
-            rc = record_store_read_addresses(&store, name, more, sizeof more);
-        append(list, rc == 0 ? more : "");
+        if (strcasecmp(name, database->self) != 0) {
+            rc = !GROUP_QUERY(&store, "GET",
+                              GROUP_KEY(&store, ADDRESSES_KEY, name));
+            snprintf(more, sizeof more, "%s", record_store_text(store.reply));
+        }
+        append(list, more);
         bool known = *more != '\0';
         if (nodes_look(&database->links, name, NULL) != NODES_PRESENT)
             append(list, name);

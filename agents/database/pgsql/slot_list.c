@@ -11,8 +11,6 @@
 #include "lib/mem.h"
 #include "lib/result.h"
 
-#define SLOTS_KEY "hotwarm:slots:%s"
-
 enum {
     NAME_BYTES = 64,
     REASON_BYTES = 256,

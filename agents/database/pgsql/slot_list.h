@@ -34,9 +34,6 @@
 #define PGSQL_SLOT_OF_AGENT                                                    \
     "slot_name ~ '^hotwarm_(.*_n[0-9a-f]{8}|anchor_[0-9]+|keeper)$'"
 
-/* Takes the resource. */
-#define PGSQL_SLOT_LIST_LOST_KEY "hotwarm:lost-slots:%s"
-
 enum pgsql_slot_list_role {
     PGSQL_SLOT_LIST_PRIMARY,
     PGSQL_SLOT_LIST_FORMER, /* a standby that still has its slots of a primary */

@@ -1,10 +1,7 @@
 #include "agents/database/report/details.h"
 
-#include <arpa/inet.h>
 #include <ctype.h>
-#include <ifaddrs.h>
 #include <inttypes.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,11 +12,7 @@
 #include "agents/database/support/budget.h"
 #include "lib/event.h"
 
-enum {
-    KEY_BYTES = RECORD_STORE_PATH_BYTES + RECORD_NAME_BYTES,
-    FIELD_MAX = 400,
-    ADDRESSES_BYTES = 1000
-};
+enum { FIELD_MAX = 400 };
 
 /* --- lines --- */
 
@@ -114,128 +107,49 @@ static void add_failed_copies(struct details *details)
     details_add(details, "copy_failure", cause);
 }
 
-/* --- addresses that follow the database --- */
-
-static bool is_on_interface(const struct ifaddrs *all, const char *ip)
-{
-    const int family = strchr(ip, ':') != NULL ? AF_INET6 : AF_INET;
-    const size_t offset = family == AF_INET
-                              ? offsetof(struct sockaddr_in, sin_addr)
-                              : offsetof(struct sockaddr_in6, sin6_addr);
-    const size_t size =
-        family == AF_INET ? sizeof(struct in_addr) : sizeof(struct in6_addr);
-    struct in6_addr bytes;
-
-    if (inet_pton(family, ip, &bytes) != 1)
-        return false;
-    for (const struct ifaddrs *one = all; one != NULL; one = one->ifa_next) {
-        if (one->ifa_addr != NULL && one->ifa_addr->sa_family == family &&
-            memcmp((const char *)one->ifa_addr + offset, &bytes, size) == 0)
-            return true;
-    }
-    return false;
-}
-
 /* Pacemaker lists such an address as started on all nodes, whether or not one has it. */
 static void add_addresses(struct details *details)
 {
-    char addresses[ADDRESSES_BYTES], *rest = addresses;
-    struct ifaddrs *all = NULL;
+    struct buf present = {0};
 
-    if (!followers_addresses(details->ocf, addresses, sizeof addresses) ||
-        (*addresses != '\0' && getifaddrs(&all) != 0))
-        return;
-    buf_printf(&details->text, "addresses ");
-    for (const char *ip; (ip = strsep(&rest, " ")) != NULL;) {
-        if (is_on_interface(all, ip))
-            buf_printf(&details->text, "%s ", ip);
-    }
-    buf_u8(&details->text, '\n');
-    if (all != NULL)
-        freeifaddrs(all);
+    if (followers_count_absent(details->ocf, &present) >= 0)
+        buf_printf(&details->text, "addresses %s\n", buf_text(&present));
+    buf_free(&present);
 }
 
 /* --- the replica group --- */
 
-struct keys {
-    char details[KEY_BYTES], settings[KEY_BYTES];
-};
-
-static void name_keys(struct keys *keys, const struct record_store_conn *store,
-                      const char *node)
-{
-    snprintf(keys->details, KEY_BYTES, DETAILS_KEY, store->resource, node);
-    snprintf(keys->settings, KEY_BYTES, DETAILS_SETTINGS_KEY, store->resource,
-             node);
-}
-
-struct redisReply *details_ask(struct record_store_conn *store,
-                               const char *const *argv)
-{
-    struct redisReply *reply = NULL;
-    size_t argc = 0;
-
-    while (argv[argc] != NULL)
-        argc++;
-    if (store->ctl != NULL &&
-        ctl_command(store->ctl, store->deadline_ms, argc, argv, &reply) != 0)
-        record_store_close(store);
-    return reply;
-}
-
-bool details_limit_wait(struct record_store_conn *store, const struct ocf *ocf)
-{
-    uint64_t end = budget_action_ms(ocf, BUDGET_PUBLISH),
-             soon = ocf_now_ms() + DETAILS_WAIT_MS;
-
-    store->deadline_ms = soon < end ? soon : end;
-    return ocf_now_ms() < budget_action_ms(ocf, BUDGET_STOP);
-}
-
-static const char *text_of(const struct redisReply *reply)
-{
-    return reply != NULL && reply->type == REDIS_REPLY_STRING ? reply->str : "";
-}
-
 /* When this server's settings were read; 0: they are due. */
 static uint64_t settings_read_at(struct record_store_conn *store,
-                                 const struct keys *keys, int server)
+                                 const char *node, int server)
 {
-    struct redisReply *last = DETAILS_ASK(store, "GET", keys->details);
+    const char *last = record_store_text(
+        GROUP_ASK(store, "GET", GROUP_KEY(store, DETAILS_KEY, node)));
     char lines[64];
     int len =
         snprintf(lines, sizeof lines, "\nserver %d\nsettings_at ", server);
-    const char *found = strstr(text_of(last), lines);
+    const char *found = strstr(last, lines);
     uint64_t at_ms = found != NULL ? strtoull(found + len, NULL, 10) : 0;
 
-    freeReplyObject(last);
-    last = DETAILS_ASK(store, "EXISTS", keys->settings);
-    if (last == NULL || last->integer != 1)
-        at_ms = 0;
-    freeReplyObject(last);
+    if (!record_store_number(GROUP_ASK(
+            store, "EXISTS", GROUP_KEY(store, DETAILS_SETTINGS_KEY, node))))
+        return 0;
     return event_now_ms() - at_ms < DETAILS_SETTINGS_MS ? at_ms : 0;
 }
 
 /* Returns whether the group has them now. */
 static bool write_settings(struct record_store_conn *store,
-                           const struct keys *keys,
                            const struct details *details)
 {
-    struct redisReply *reply = DETAILS_ASK(store, "GET", keys->settings);
+    const char *key = GROUP_KEY(store, DETAILS_SETTINGS_KEY, details->node);
+    const struct redisReply *reply = GROUP_ASK(store, "GET", key);
     struct buf text = {0};
-    bool written;
 
     settings_print(details->settings, details->ocf, details->server, &text);
-    buf_u8(&text, 0);
-    if (strcmp(text_of(reply), (const char *)text.data) != 0) {
-        freeReplyObject(reply);
-        reply =
-            DETAILS_ASK(store, "SET", keys->settings, (const char *)text.data);
-    }
-    written = reply != NULL && reply->type != REDIS_REPLY_ERROR;
-    freeReplyObject(reply);
+    if (strcmp(record_store_text(reply), buf_text(&text)) != 0)
+        reply = GROUP_ASK(store, "SET", key, buf_text(&text));
     buf_free(&text);
-    return written;
+    return reply != NULL;
 }
 
 void details_publish(struct details *details, const struct failover *failover,
@@ -244,17 +158,17 @@ void details_publish(struct details *details, const struct failover *failover,
     struct record_store_conn *store = failover->store_context;
     struct settings settings = {.has_files = false};
     uint64_t now_ms = event_now_ms(), settings_ms;
-    struct keys keys = {.details = ""};
-    char lasts[24], history[POSITION_TEXT_BYTES];
+    char history[POSITION_TEXT_BYTES];
 
     details->sound = failover->state == HEALTH_STREAMING ||
                      failover->state == HEALTH_PRIMARY;
     if (details->sound)
         copy_attempts_note_sound(details->ocf);
-    if (!details_limit_wait(store, details->ocf))
+    store->deadline_ms =
+        budget_soon_ms(details->ocf, BUDGET_PUBLISH, DETAILS_WAIT_MS);
+    if (ocf_now_ms() >= budget_action_ms(details->ocf, BUDGET_STOP))
         return;
-    name_keys(&keys, store, details->node);
-    settings_ms = settings_read_at(store, &keys, details->server);
+    settings_ms = settings_read_at(store, details->node, details->server);
     if (store->ctl == NULL)
         return;
     details->settings = settings_ms == 0 ? &settings : NULL;
@@ -270,17 +184,16 @@ void details_publish(struct details *details, const struct failover *failover,
                    "lag %s %" PRId64 " %" PRId64 " %" PRId64 "\n",
                    lags->list[i].node, lags->list[i].bytes,
                    lags->list[i].transactions, lags->list[i].ms);
-    details_limit_wait(store, details->ocf);
+    store->deadline_ms =
+        budget_soon_ms(details->ocf, BUDGET_PUBLISH, DETAILS_WAIT_MS);
     /* A query that stalls can stay in the server, so a failed attempt counts too. */
     if (details->settings != NULL &&
-        (settings.running.count == 0 || write_settings(store, &keys, details)))
+        (settings.running.count == 0 || write_settings(store, details)))
         settings_ms = now_ms;
     buf_printf(&details->text, "server %d\nsettings_at %" PRIu64 "\n",
                details->server, settings_ms);
-    buf_u8(&details->text, 0);
-    snprintf(lasts, sizeof lasts, "%" PRIu64, store->health_lasts_ms);
-    freeReplyObject(DETAILS_ASK(store, "SET", keys.details,
-                                (const char *)details->text.data, "PX", lasts));
+    record_store_report(store, GROUP_KEY(store, DETAILS_KEY, details->node),
+                        buf_text(&details->text));
     details->settings = NULL;
     settings_free(&settings);
     buf_free(&details->text);
@@ -288,8 +201,6 @@ void details_publish(struct details *details, const struct failover *failover,
 
 void details_withdraw(struct record_store_conn *store, const char *node)
 {
-    struct keys keys = {.details = ""};
-
-    name_keys(&keys, store, node);
-    freeReplyObject(DETAILS_ASK(store, "DEL", keys.details, keys.settings));
+    GROUP_ASK(store, "DEL", GROUP_KEY(store, DETAILS_KEY, node),
+              GROUP_KEY(store, DETAILS_SETTINGS_KEY, node));
 }

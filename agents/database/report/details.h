@@ -36,10 +36,6 @@
 #include "agents/database/report/settings.h"
 #include "lib/tally.h"
 
-/* Both take the resource and the node. */
-#define DETAILS_KEY "hotwarm:details:%s:%s"
-#define DETAILS_SETTINGS_KEY "hotwarm:settings:%s:%s"
-
 enum {
     DETAILS_SETTINGS_MS = 15000,
     DETAILS_WAIT_MS = 2000, /* for the server, and again for the group */
@@ -73,15 +69,5 @@ void details_publish(struct details *details, const struct failover *failover,
                      const struct tally_lags *lags);
 
 void details_withdraw(struct record_store_conn *store, const char *node);
-
-/* For other keys that only the tool reads (events.h). Gives the next commands DETAILS_WAIT_MS.
- * False: the action has no time left for them. */
-bool details_limit_wait(struct record_store_conn *store, const struct ocf *ocf);
-
-/* NULL on a failure. A group that has failed in this action is not waited for again. */
-struct redisReply *details_ask(struct record_store_conn *store,
-                               const char *const *argv);
-#define DETAILS_ASK(store, ...)                                                \
-    details_ask(store, (const char *const[]){__VA_ARGS__, NULL})
 
 #endif

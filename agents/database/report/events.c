@@ -4,14 +4,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agents/database/report/details.h"
 #include "lib/event.h"
 
-#define HEARD_KEY "hotwarm:heard:%s"
 #define NO_CAUSE "-"
 
 enum {
-    KEY_BYTES = RECORD_STORE_PATH_BYTES + 32,
     NOTE_MS = 1000, /* clients may be waiting for the action */
     SURPLUS = 50    /* so that most events need only one write */
 };
@@ -42,54 +39,44 @@ static bool is(const char *a, const char *b)
 static bool read_heard(struct note *note)
 {
     struct heard *heard = &note->heard;
-    struct redisReply *reply;
-    char key[KEY_BYTES];
+    const char *key = GROUP_KEY(&note->store, HEARD_KEY, NULL);
 
-    snprintf(key, sizeof key, HEARD_KEY, note->store.resource);
-    reply = DETAILS_ASK(&note->store, "GET", key);
-    if (reply == NULL)
-        return false;
-    if (reply->type != REDIS_REPLY_STRING ||
-        sscanf(reply->str,
+    if (sscanf(record_store_text(GROUP_ASK(&note->store, "GET", key)),
                "%" SCNu64 " %" SCNu64 " %" SCNu64 " %" SCNu64 " %" SCNu64
                " %31s %127s",
                &heard->term, &heard->at_ms, &heard->left_ms, &heard->demoted_ms,
                &heard->asked_ms, heard->cause, heard->node) != 7)
         *heard = (struct heard){.cause = NO_CAUSE};
-    freeReplyObject(reply);
-    return true;
+    return note->store.ctl != NULL;
 }
 
 static void write_heard(struct note *note, const struct heard *heard)
 {
-    char key[KEY_BYTES], text[sizeof *heard + 128];
+    char text[sizeof *heard + 128];
 
-    snprintf(key, sizeof key, HEARD_KEY, note->store.resource);
     snprintf(text, sizeof text,
              "%" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64
              " %s %s",
              heard->term, heard->at_ms, heard->left_ms, heard->demoted_ms,
              heard->asked_ms, heard->cause, heard->node);
-    freeReplyObject(DETAILS_ASK(&note->store, "SET", key, text));
+    GROUP_ASK(&note->store, "SET", GROUP_KEY(&note->store, HEARD_KEY, NULL),
+              text);
 }
 
 static void append(struct note *note, struct event *event, uint64_t at_ms)
 {
     struct record_store_conn *store = &note->store;
-    char key[KEY_BYTES], first[16];
+    const char *key = GROUP_KEY(store, EVENTS_KEY, NULL);
+    char first[16];
     struct buf line = {0};
 
-    snprintf(key, sizeof key, EVENTS_KEY, store->resource);
     snprintf(first, sizeof first, "-%d", EVENTS_KEPT);
     event->at_ms = at_ms;
     event_add(event, "host", note->action->self);
     event_print(event, &line);
-    buf_u8(&line, 0);
-    struct redisReply *length =
-        DETAILS_ASK(store, "RPUSH", key, (const char *)line.data);
-    if (length != NULL && length->integer > EVENTS_KEPT + SURPLUS)
-        freeReplyObject(DETAILS_ASK(store, "LTRIM", key, first, "-1"));
-    freeReplyObject(length);
+    if (record_store_number(GROUP_ASK(store, "RPUSH", key, buf_text(&line))) >
+        EVENTS_KEPT + SURPLUS)
+        GROUP_ASK(store, "LTRIM", key, first, "-1");
     buf_free(&line);
 }
 
@@ -104,11 +91,12 @@ static void take_note(struct action *action, enum failover_result result,
                         .store = action->store};
 
     note.store.ctl = NULL;
+    note.store.reply = NULL;
+    note.store.deadline_ms =
+        budget_soon_ms(action->ocf, BUDGET_PUBLISH, NOTE_MS);
     if (note.store.why[0] != '\0' ||
-        !details_limit_wait(&note.store, action->ocf))
+        ocf_now_ms() >= budget_action_ms(action->ocf, BUDGET_STOP))
         return;
-    if (note.store.deadline_ms > ocf_now_ms() + NOTE_MS)
-        note.store.deadline_ms = ocf_now_ms() + NOTE_MS;
     if (record_store_group.read(&note.store, &note.record) == 0 &&
         read_heard(&note))
         step(&note);

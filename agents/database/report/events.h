@@ -27,9 +27,6 @@
 
 #include "agents/database/actions/action.h"
 
-/* Takes the resource. */
-#define EVENTS_KEY "hotwarm:events:%s"
-
 enum { EVENTS_KEPT = 1000 };
 
 /* All are called before action_publish, while failover.now_ms is the action's beginning. */

@@ -18,9 +18,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Takes the resource and the node. */
-#define INVENTORY_KEY "hotwarm:inventory:%s:%s"
-
 enum {
     INVENTORY_VALUE_BYTES = 768,
     INVENTORY_TEXT_BYTES = 7 * INVENTORY_VALUE_BYTES + 128

@@ -1,7 +1,6 @@
 #include "agents/database/report/ports.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -174,25 +173,10 @@ static void list_unreachable(struct action *action, const struct record *record,
     }
 }
 
-/* Returns the reply's integer. */
-static long long ask(struct record_store_conn *store, size_t argc,
-                     const char *const *argv)
-{
-    struct redisReply *reply = NULL;
-    long long number = 0;
-
-    if (ctl_command(store->ctl, store->deadline_ms, argc, argv, &reply) != 0)
-        record_store_close(store);
-    else
-        number = reply->integer;
-    freeReplyObject(reply);
-    return number;
-}
-
 void ports_publish(struct action *action)
 {
     struct record_store_conn *store = &action->store;
-    char key[RECORD_STORE_PATH_BYTES + NODES_NAME_BYTES], lasts[24];
+    const char *key = GROUP_KEY(store, PORTS_KEY, action->self);
     struct record record;
     struct buf text = {0};
     unsigned port;
@@ -200,14 +184,9 @@ void ports_publish(struct action *action)
     if (!prepare(action, &record, &port))
         return;
     list_unreachable(action, &record, port, &text);
-    buf_u8(&text, 0);
-    snprintf(key, sizeof key, PORTS_KEY, store->resource, action->self);
-    snprintf(lasts, sizeof lasts, "%" PRIu64, store->health_lasts_ms);
-    if (text.len > 1)
-        ask(store, 5,
-            (const char *const[]){"SET", key, (const char *)text.data, "PX",
-                                  lasts});
-    else if (ask(store, 2, (const char *const[]){"EXISTS", key}) == 1)
-        ask(store, 2, (const char *const[]){"DEL", key});
+    if (text.len > 0)
+        record_store_report(store, key, buf_text(&text));
+    else if (record_store_number(GROUP_ASK(store, "EXISTS", key)) == 1)
+        GROUP_ASK(store, "DEL", key);
     buf_free(&text);
 }

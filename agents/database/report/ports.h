@@ -14,9 +14,6 @@
 
 #include "agents/database/flow/failover.h"
 
-/* Takes the resource and the node. */
-#define PORTS_KEY "hotwarm:ports:%s:%s"
-
 struct action;
 
 /* `try_port` of failover.h. The context is the action. */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/database/rules/compat.h"
 #include "agents/database/rules/members.h"
 #include "agents/database/rules/node_list.h"
 
@@ -207,7 +208,6 @@ static bool withholds(const struct fitness_view *view, struct health *health)
 
 /* --- redundancy --- */
 
-/* An older agent reports no health, so the record has to do. */
 static bool replicates(const struct fitness_view *view, size_t i)
 {
     const struct record_node *node = &view->record.nodes[i];
@@ -216,8 +216,8 @@ static bool replicates(const struct fitness_view *view, size_t i)
         return false;
     if (view->health[i].state != HEALTH_UNKNOWN || view->health[i].withdrawn)
         return health_replicates(&view->health[i], &view->record);
-    return view->online[i] && node->member && !node->final &&
-           (view->record.acks > 0 || view->policy->acks == 0);
+    return view->online[i] &&
+           compat_replicates(&view->record, node, view->policy->acks);
 }
 
 static bool is_broken(const struct health *health)

@@ -28,17 +28,6 @@
 
 #include "agents/database/rules/record.h"
 
-/* Takes the resource. */
-#define RECORD_KEY "hotwarm:database:%s"
-/* With failover=fast: why the primary has no lease; "" if it has one. */
-#define RECORD_FALLBACK_KEY "hotwarm:fallback:%s"
-/* Take the resource and the node. */
-#define HEALTH_KEY "hotwarm:health:%s:%s"
-#define HEALTH_REPORTS_KEY "hotwarm:reports:%s:%s"
-/* With failover=fast: "1" if that standby would take a lease that ends, else "0". Older agents
- * do not write it. */
-#define HEALTH_WATCHES_KEY "hotwarm:watches:%s:%s"
-
 enum { HEALTH_WHY_BYTES = 512, HEALTH_TEXT_BYTES = HEALTH_WHY_BYTES + 256 };
 
 enum health_state {

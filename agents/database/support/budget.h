@@ -32,6 +32,7 @@ uint64_t budget_end_ms(const struct database *database, enum budget budget);
 bool budget_is_spent(const struct database *database, enum budget budget);
 
 /* `ms` from now, or the end of the budget if that is earlier. */
+uint64_t budget_soon_ms(const struct ocf *ocf, enum budget budget, uint64_t ms);
 uint64_t budget_within_ms(const struct database *database, enum budget budget,
                           uint64_t ms);
 

@@ -1,0 +1,43 @@
+/* keys: everything that the database agents keep in the replica group.
+ *
+ * WHAT
+ *   Each is a printf format that takes the resource, and then the node or pooler if there are
+ *   two places. The comment names the module that writes it, and says how long it lasts. Without
+ *   a time, it stays until it is deleted by hand.
+ */
+#ifndef HOTWARM_AGENTS_DATABASE_FLOW_KEYS_H
+#define HOTWARM_AGENTS_DATABASE_FLOW_KEYS_H
+
+/* record_store. The second repeats the record's appendix (compat.h). */
+#define RECORD_KEY "hotwarm:database:%s"
+#define RECORD_APPENDIX_KEY "hotwarm:appendix:%s"
+/* record_store. The first lasts until a start or stop, or a few missed monitors (health.h). */
+#define HEALTH_KEY "hotwarm:health:%s:%s"
+#define HEALTH_REPORTS_KEY "hotwarm:reports:%s:%s"
+/* step: why the primary has no lease; "" if it has one. */
+#define RECORD_FALLBACK_KEY "hotwarm:fallback:%s"
+/* step: "1" if that standby would take a lease that ends, else "0". */
+#define HEALTH_WATCHES_KEY "hotwarm:watches:%s:%s"
+/* step: the number of false alarms; for an hour after the last. */
+#define ALARMS_KEY "hotwarm:alarms:%s"
+/* details. The first lasts as the health does, the second until a start or stop. */
+#define DETAILS_KEY "hotwarm:details:%s:%s"
+#define DETAILS_SETTINGS_KEY "hotwarm:settings:%s:%s"
+/* ports; until all can be reached, or a few monitors are missed. */
+#define PORTS_KEY "hotwarm:ports:%s:%s"
+/* events. */
+#define EVENTS_KEY "hotwarm:events:%s"
+#define HEARD_KEY "hotwarm:heard:%s"
+/* probe; for a week. */
+#define INVENTORY_KEY "hotwarm:inventory:%s:%s"
+/* pooler. The third lasts until the pause has succeeded, or for two minutes. */
+#define PAUSES_KEY "hotwarm:pauses:%s:%s"
+#define RESUMED_KEY "hotwarm:resumed:%s:%s"
+#define PAUSING_KEY "hotwarm:pausing:%s:%s"
+/* mysql/lockout: the addresses from which that node replicates. */
+#define ADDRESSES_KEY "hotwarm:addresses:%s:%s"
+/* pgsql/slot_list. A slot is in the second until its loss is acknowledged. */
+#define SLOTS_KEY "hotwarm:slots:%s"
+#define PGSQL_SLOT_LIST_LOST_KEY "hotwarm:lost-slots:%s"
+
+#endif
