@@ -84,7 +84,9 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/fast/resident.c agents/database/fast/resident.h \
 	agents/database/fast/resident_core.c agents/database/fast/resident_core.h \
 	agents/database/fast/step.c agents/database/fast/step.h \
-	agents/database/actions/outcome.c agents/database/actions/outcome.h \
+	agents/database/fast/turn.c agents/database/fast/turn.h \
+	agents/database/actions/role.c agents/database/actions/role.h \
+	agents/database/support/run_dir.c agents/database/support/run_dir.h \
 	agents/database/rules/fitness.c agents/database/rules/fitness.h \
 	agents/database/actions/halt.c agents/database/actions/halt.h \
 	agents/database/kinds.def \

@@ -2,14 +2,8 @@
  *
  * WHAT
  *   A follower, such as an address, runs on every node, and registers in the database's
- *   directory there. The database calls its action `follow` (callback.h):
- *
- *      RUN_DIR/DATABASE/promoted              exists while this node has the primary's role
- *      RUN_DIR/DATABASE/opening               and its server has not opened yet
- *      RUN_DIR/DATABASE/primary               a link to "up NODE" or "down NODE": it has begun
- *                                             to take writes, or its lease has ended
- *      RUN_DIR/DATABASE/followers/NAME        the follower's callback
- *      RUN_DIR/DATABASE/addresses/NAME        a link to the address that the lease guards
+ *   directory there (database/support/run_dir.h). The database calls its action `follow`
+ *   (callback.h).
  *
  *   `follow` takes followers_lock and then reads the role. So it does not matter in which
  *   order the calls end.

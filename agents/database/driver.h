@@ -176,7 +176,7 @@ struct driver {
     int (*set_sync)(void *context, const struct driver_sync *members);
 
     /* Makes the server writable. `term` is the number of this promotion. Cancels a copy in
-     * progress. If work remains once the server takes writes, it may call followers_open. */
+     * progress. If work remains once the server takes writes, it may call database_opened. */
     int (*promote)(void *context, uint64_t term);
 
     /* At the end of a monitor: adds what it can learn quickly over the existing connection
@@ -294,6 +294,9 @@ struct database_kind {
  * to type. Returns EBUSY. */
 int database_trouble(const struct database *database, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+
+/* Within `promote`: the server takes writes, so clients may be led to it. */
+void database_opened(const struct database *database);
 
 /* The address at which to connect to the node now (route.h); its name if it has none. */
 const char *database_address(const struct database *database, const char *node);

@@ -6,18 +6,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <syslog.h>
 #include <unistd.h>
 
 #include "agents/common/instance.h"
 #include "agents/common/paths.h"
 #include "agents/database/flow/placement.h"
-#include "agents/database/report/details.h"
 #include "agents/database/report/ports.h"
-#include "agents/database/rules/node_list.h"
 #include "lib/event.h"
-
-enum { WITHDRAW_MS = 2000 };
 
 /* --- for drivers --- */
 
@@ -204,94 +199,4 @@ void action_limit_progress(struct action *action, uint64_t ms)
 
     if (until < action->database.progress_ms)
         action->database.progress_ms = until;
-}
-
-/* --- publishing --- */
-
-void action_announce(struct action *action, const char *word)
-{
-    size_t param = DATABASE_AGENT_PORT;
-
-    if (ocf_given(action->ocf, param) && ocf_good(action->ocf, param))
-        program_serves(action->ocf, (unsigned)ocf_number(action->ocf, param),
-                       word, action->mute);
-}
-
-static void add_trouble(struct action *action, enum failover_result result)
-{
-    char *why = action->failover.why;
-    size_t len = result == FAILOVER_BUSY ? 0 : strlen(why);
-
-    if (result == FAILOVER_BUSY ||
-        (result == FAILOVER_WAITS && action->trouble[0] != '\0'))
-        snprintf(why + len, DECISION_WHY_BYTES - len, "%s%s",
-                 len > 0 ? ": " : "",
-                 action->trouble[0] != '\0' ? action->trouble
-                                            : "the server is busy");
-}
-
-/* Ports are not tried in the steps of a failover. */
-static bool is_recurring(void)
-{
-    return ocf_meta("interval", 0) > 0;
-}
-
-static bool is_preferred(struct action *action)
-{
-    const struct database_kind *kind = action->kind;
-    void *context = action->failover.driver_context;
-    bool local = kind->has_local_data != NULL && kind->has_local_data(context);
-    bool former = kind->was_primary != NULL && kind->was_primary(context);
-    const struct record_node *own;
-    struct record record;
-
-    if ((!local && !former) ||
-        record_store_group.read(&action->store, &record) != 0)
-        return false;
-    own = record_get(&record, action->self);
-    return record.term == 0
-               ? former && own != NULL && !own->empty
-               : local && strcmp(record.primary, action->self) == 0;
-}
-
-enum failover_result action_publish(struct action *action,
-                                    enum failover_result result, bool promoted,
-                                    bool *degraded)
-{
-    struct fitness_verdict verdict = {.withholds = false};
-
-    if (result != FAILOVER_DONE && result != FAILOVER_WAITS &&
-        result != FAILOVER_BUSY)
-        return result;
-    add_trouble(action, result);
-    /* The server may have taken the time that was meant for the group. */
-    action->store.deadline_ms = budget_action_ms(action->ocf, BUDGET_PUBLISH);
-    if (!promoted && result != FAILOVER_DONE && is_recurring())
-        ports_explain(action);
-    action->failover.now_ms = event_now_ms();
-    if (failover_publish(&action->failover, promoted, &verdict) !=
-        FAILOVER_DONE) {
-        ocf_log(action->ocf, LOG_WARNING, "%s", action->store.why);
-        verdict.withholds =
-            !promoted &&
-            node_list_has(action->failover.policy.nofailover, action->self);
-    }
-    program_set_score(action->ocf,
-                      verdict.withholds ? PROGRAM_NEVER
-                      : action->failover.successor == FAILOVER_THIS_NODE ||
-                              is_preferred(action)
-                          ? PROGRAM_PREFERRED
-                          : PROGRAM_READY);
-    if (is_recurring())
-        ports_publish(action);
-    if (degraded != NULL)
-        *degraded = verdict.degraded;
-    return result;
-}
-
-void action_withdraw(struct action *action)
-{
-    action->store.deadline_ms = ocf_now_ms() + WITHDRAW_MS;
-    record_store_group.write_health(&action->store, action->self, NULL);
-    details_withdraw(&action->store, action->self);
 }

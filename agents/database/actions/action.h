@@ -1,10 +1,10 @@
-/* action: the context of one action of a database agent, and what it publishes.
+/* action: the context of one action of a database agent.
  *
  * WHAT
  *   Joins the parameters, the driver (struct database_kind) and the replica group to a
  *   struct failover.
  *
- *      action_begin --> failover_… --> action_publish --> action_end
+ *      action_begin --> failover_… --> role_publish --> action_end
  *
  * NOT HERE
  *   What each action does: database.c.
@@ -31,6 +31,7 @@ struct action {
     unsigned own_id;                  /* 0: not known */
     char online[ACTION_ONLINE_BYTES]; /* node ids, with a space around each */
     unsigned departed_id; /* a node that has left Corosync, and was silent */
+    bool degraded;        /* the primary lacks redundancy */
     char mute[PROGRAM_WHY_MAX]; /* why agent_port does not work */
     char trouble[DRIVER_TROUBLE_BYTES];
     char leaving[LEAVING_BYTES];
@@ -47,18 +48,5 @@ void action_forget_online(struct action *action);
 
 /* Limits how long the driver waits for a server that is loading or catching up. */
 void action_limit_progress(struct action *action, uint64_t ms);
-
-/* Announces "primary", "standby" or "closed" on agent_port. */
-void action_announce(struct action *action, const char *word);
-
-/* Writes the node's health and sets its promotion score. Returns `result`. Afterwards
- * failover.why has the explanation for people, and *degraded (may be NULL) tells whether a
- * primary lacks redundancy. */
-enum failover_result action_publish(struct action *action,
-                                    enum failover_result result, bool promoted,
-                                    bool *degraded);
-
-/* Removes the node's health and details, if the group answers at once. */
-void action_withdraw(struct action *action);
 
 #endif

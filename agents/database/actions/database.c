@@ -6,7 +6,6 @@
 #include <strings.h>
 #include <syslog.h>
 
-#include "agents/common/followers.h"
 #include "agents/common/forgotten_role.h"
 #include "agents/common/instance.h"
 #include "agents/common/paths.h"
@@ -14,12 +13,13 @@
 #include "agents/database/actions/demotion.h"
 #include "agents/database/actions/halt.h"
 #include "agents/database/actions/leaving.h"
-#include "agents/database/actions/outcome.h"
 #include "agents/database/actions/pooler.h"
 #include "agents/database/actions/probe.h"
+#include "agents/database/actions/role.h"
 #include "agents/database/fast/fast.h"
 #include "agents/database/fast/resident.h"
 #include "agents/database/fast/step.h"
+#include "agents/database/fast/turn.h"
 #include "agents/database/flow/placement.h"
 #include "agents/database/report/details.h"
 #include "agents/database/report/events.h"
@@ -138,7 +138,7 @@ static enum failover_result monitor_standby(struct action *action)
         result = failover_monitor_standby(failover);
     }
     failover->reads = reads;
-    return outcome_publish(action, result, false, NULL);
+    return role_publish(action, result, false);
 }
 
 /* --- start and stop --- */
@@ -243,15 +243,11 @@ static int start(struct ocf *ocf)
         result = failover_demote(&action.failover, false);
         result = result == FAILOVER_DONE
                      ? monitor_standby(&action)
-                     : action_publish(&action, result, false, NULL);
+                     : role_publish_health(&action, result, false);
         /* The next monitor or promotion reports the problem. */
         if (result == FAILOVER_UNKNOWN) {
             ocf_log(ocf, LOG_WARNING, "%s", action.store.why);
-            program_set_score(
-                ocf,
-                node_list_has(action.failover.policy.nofailover, action.self)
-                    ? PROGRAM_NEVER
-                    : PROGRAM_READY);
+            role_publish_unknown(&action);
         } else {
             code = action_exit_code(&action, result);
         }
@@ -285,7 +281,7 @@ static int stop(struct ocf *ocf)
             ocf_log(ocf, LOG_WARNING,
                     "could not record the replication position; the next "
                     "start records it");
-        if (program.promoted || followers_is_promoted(ocf_instance(ocf)))
+        if (program.promoted || role_is_held(ocf))
             halt_if_writable(&action, result);
         events_note_demotion(&action, result);
     } else {
@@ -293,7 +289,7 @@ static int stop(struct ocf *ocf)
                                           ? FAILOVER_BUSY
                                           : FAILOVER_FAILED);
     }
-    action_withdraw(&action);
+    role_withdraw(&action);
     action_end(&action);
     return stop_server(ocf);
 }
@@ -317,7 +313,6 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
     struct program_seen program;
     struct action action;
     enum failover_result result;
-    bool lacks_redundancy = false;
     int code;
 
     program_look(ocf, &program);
@@ -334,19 +329,19 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
     if (ocf_is_probe(ocf))
         return program.promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
     if (!program.promoted && fast_is_wanted(ocf))
-        fast_be_interruptible(true);
+        turn_yield(true);
     action_begin(&action, ocf);
     action.database.purpose = DATABASE_TO_TEND;
     halt_note_question(ocf);
-    result = program.promoted
-                 ? outcome_publish(&action,
-                                   failover_monitor_primary(&action.failover),
-                                   true, &lacks_redundancy)
-                 : monitor_standby(&action);
+    result =
+        program.promoted
+            ? role_publish(&action, failover_monitor_primary(&action.failover),
+                           true)
+            : monitor_standby(&action);
     if (result != FAILOVER_FAILED)
         halt_note_answer(ocf);
     code = monitor_exit_code(&action, result, program.promoted);
-    if (lacks_redundancy && code == OCF_RUNNING_PROMOTED)
+    if (action.degraded && code == OCF_RUNNING_PROMOTED)
         code = degraded(&action, "", action.failover.why, true);
     if (action.mute[0] != '\0' &&
         (code == OCF_SUCCESS || code == OCF_RUNNING_PROMOTED))
@@ -422,14 +417,10 @@ static int take_role(struct action *action, bool again)
         ocf_log(ocf, LOG_WARNING, "%s", action->store.why);
         return OCF_SUCCESS;
     }
-    if (result == FAILOVER_DONE) {
-        action_announce(action, "primary");
-        followers_tell(ocf, true);
-        followers_open(ocf);
-    }
+    if (result == FAILOVER_DONE)
+        role_tell(ocf, ROLE_CONFIRMED);
     events_note_promotion(action);
-    return action_exit_code(action,
-                            outcome_publish(action, result, true, NULL));
+    return action_exit_code(action, role_publish(action, result, true));
 }
 
 static int promote(struct ocf *ocf)
@@ -474,10 +465,10 @@ static int demote(struct ocf *ocf)
     if (result == FAILOVER_UNKNOWN)
         ocf_log(ocf, LOG_WARNING, "%s", action.store.why);
     else if (result == FAILOVER_BUSY)
-        action_withdraw(&action);
+        role_withdraw(&action);
     else
         code = action_exit_code(&action,
-                                action_publish(&action, result, false, NULL));
+                                role_publish_health(&action, result, false));
     action_end(&action);
     if (result == FAILOVER_BUSY)
         return stop_server(ocf);
@@ -507,10 +498,10 @@ static void prepare_promotion(struct action *action)
 
     demotion_find_successor(node);
     if (strcmp(node, action->self) != 0)
-        followers_tell(action->ocf, false);
+        role_tell(action->ocf, ROLE_LOST);
     result = failover_prepare(&action->failover, node);
     if (action->failover.state != HEALTH_UNKNOWN)
-        outcome_publish(action, result, false, NULL);
+        role_publish(action, result, false);
 }
 
 /* `when` may be NULL. */
@@ -547,10 +538,7 @@ static int notify(struct ocf *ocf)
 /* Each action reads the reloadable parameters anyway. */
 static int reload_agent(struct ocf *ocf)
 {
-    char why[PROGRAM_WHY_MAX];
-
-    if (!ocf_given(ocf, DATABASE_AGENT_PORT))
-        program_serves(ocf, 0, "closed", why);
+    role_tell(ocf, ROLE_RELOADED);
     fast_tend(ocf, true);
     return OCF_SUCCESS;
 }
@@ -574,14 +562,14 @@ static int change(struct ocf *ocf, int (*run)(struct ocf *ocf))
 {
     int code;
 
-    if (!fast_insist(ocf)) {
+    if (!turn_await(ocf, TURN_CHANGE)) {
         if (run != stop)
             return OCF_ERR_GENERIC;
         fast_end_resident(ocf);
     }
     code = run(ocf);
     if ((run == demote || run == stop) && code == OCF_SUCCESS &&
-        !followers_tell(ocf, false))
+        !role_tell(ocf, ROLE_LOST))
         return OCF_ERR_GENERIC;
     if (code == OCF_SUCCESS && run == stop)
         fast_end(ocf);
@@ -649,10 +637,10 @@ static int run_notify(struct ocf *ocf)
     }
     if (is_notice("pre", "demote") && self != NULL)
         demotion_avert_restart(ocf, self);
-    if (fast_take_turn(ocf))
+    if (turn_await(ocf, TURN_ROUTINE))
         return notify(ocf);
     if (promotes_another)
-        followers_tell(ocf, false);
+        role_tell(ocf, ROLE_LOST);
     return OCF_SUCCESS;
 }
 
@@ -674,12 +662,12 @@ static int run_monitor(struct ocf *ocf)
     struct program_seen program;
     int code;
 
-    if (!fast_take_turn(ocf)) {
+    if (!turn_await(ocf, TURN_ROUTINE)) {
         program_look(ocf, &program);
         if (program.state == PROGRAM_IDLE ||
             (program.state == PROGRAM_RUNS && answers(ocf)))
             return program.promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
-        if (!fast_insist(ocf))
+        if (!turn_await(ocf, TURN_CHANGE))
             return program.promoted ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC;
     }
     code = monitor(ocf);

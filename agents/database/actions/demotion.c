@@ -6,11 +6,11 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "agents/common/followers.h"
 #include "agents/common/forgotten_role.h"
 #include "agents/common/probe_history.h"
 #include "agents/database/actions/halt.h"
 #include "agents/database/actions/pooler.h"
+#include "agents/database/actions/role.h"
 #include "agents/database/fast/fast.h"
 #include "agents/database/report/events.h"
 #include "agents/database/rules/node_list.h"
@@ -128,11 +128,11 @@ static bool begin_move(struct action *action, const char *node,
     if (failover->driver->flush != NULL)
         failover->driver->flush(failover->driver_context);
     pooler_pause(action);
-    action_announce(action, "closed");
+    role_tell(action->ocf, ROLE_CLOSING);
     action_limit_progress(action, limit_ms);
     if (fast_is_wanted(action->ocf) && !is_starting(node) &&
         failover_drain(failover, node, &demoted) &&
-        followers_tell(action->ocf, false)) {
+        role_tell(action->ocf, ROLE_LOST)) {
         /* The successor would take the move for a failure. */
         events_note_demotion(action, FAILOVER_DONE);
         failover_hand_over(failover, node);
@@ -154,7 +154,7 @@ enum failover_result demotion_close(struct action *action, bool runs,
         if (begin_move(action, node, limit_ms))
             return FAILOVER_DONE;
     } else {
-        action_announce(action, "closed");
+        role_tell(action->ocf, ROLE_CLOSING);
         if (halt_hung(action))
             return FAILOVER_BUSY;
     }

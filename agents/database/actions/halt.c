@@ -6,7 +6,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "agents/database/support/smallfile.h"
+#include "agents/database/support/run_dir.h"
 #include "agents/database/support/unmanaged.h"
 
 enum { LAST_QUESTION_MS = 2000 };
@@ -15,38 +15,26 @@ enum { LAST_QUESTION_MS = 2000 };
 
 /* --- a server that hangs --- */
 
-static struct smallfile_dir run_dir(const struct ocf *ocf,
-                                    char path[PROGRAM_PATH_MAX])
-{
-    program_dir(ocf, path);
-    return (struct smallfile_dir){.path = path};
-}
-
 void halt_note_question(const struct ocf *ocf)
 {
-    char path[PROGRAM_PATH_MAX], now[24];
-    const struct smallfile_dir dir = run_dir(ocf, path);
+    char now[24];
 
     snprintf(now, sizeof now, "%" PRIu64 "\n", ocf_now_ms());
-    if (!smallfile_exists(&dir, NOTE_FILE))
-        smallfile_write(&dir, NOTE_FILE, now);
+    if (!smallfile_exists(run_dir_of(ocf), NOTE_FILE))
+        smallfile_write(run_dir_of(ocf), NOTE_FILE, now);
 }
 
 void halt_note_answer(const struct ocf *ocf)
 {
-    char path[PROGRAM_PATH_MAX];
-    const struct smallfile_dir dir = run_dir(ocf, path);
-
-    smallfile_remove(&dir, NOTE_FILE);
+    smallfile_remove(run_dir_of(ocf), NOTE_FILE);
 }
 
 static uint64_t silent_since_ms(const struct ocf *ocf)
 {
-    char path[PROGRAM_PATH_MAX], text[24];
-    const struct smallfile_dir dir = run_dir(ocf, path);
+    char text[24];
     uint64_t since;
 
-    smallfile_read(&dir, NOTE_FILE, text, sizeof text);
+    smallfile_read(run_dir_of(ocf), NOTE_FILE, text, sizeof text);
     return sscanf(text, "%" SCNu64, &since) == 1 ? since : ocf_now_ms();
 }
 

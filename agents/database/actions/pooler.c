@@ -13,7 +13,7 @@
 #include "agents/common/callback.h"
 #include "agents/common/followers.h"
 #include "agents/common/launch.h"
-#include "agents/database/fast/fast.h"
+#include "agents/database/support/run_dir.h"
 
 enum {
     RESUME_MS = 10000,
@@ -86,11 +86,12 @@ static pid_t start(const struct ocf *ocf, bool resumes, size_t number,
     int lock;
 
     snprintf(text, sizeof text, "pooler.%zu.lock", number);
-    lock = open(fast_path(ocf, text, path), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    lock =
+        open(run_dir_path(ocf, text, path), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     if (lock < 0)
         return -1;
     snprintf(text, sizeof text, VARIABLE "=%s", pooler);
-    callback_save(ocf, fast_path(ocf, "pooler", path));
+    callback_save(ocf, run_dir_path(ocf, "pooler", path));
     if (!resumes || flock(lock, LOCK_EX | LOCK_NB) == 0)
         pid = callback_start(path, resumes ? "resume-pooler" : "pause-pooler",
                              text, lock);

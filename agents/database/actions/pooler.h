@@ -8,8 +8,6 @@
  *      hotwarm:resumed:RESOURCE:POOLER   that count, as it was before a resume that succeeded
  *      hotwarm:pausing:RESOURCE:POOLER   a pause has not succeeded, and may yet arrive. No
  *                                        resume counts until this key has expired
- *      RUN_DIR/RESOURCE/pooler           the callback
- *      RUN_DIR/RESOURCE/pooler.N.lock    held while a command for the Nth pooler runs
  *
  * INVARIANTS (tests/ocf/run-pooler, tests/cluster/pooler)
  *   No command fails an action, and no action waits for a resume.

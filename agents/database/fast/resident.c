@@ -19,10 +19,10 @@
 #include "agents/common/paths.h"
 #include "agents/database/driver.h"
 #include "agents/database/fast/cib_watch.h"
-#include "agents/database/fast/fast.h"
 #include "agents/database/fast/priority.h"
 #include "agents/database/fast/resident_core.h"
 #include "agents/database/flow/record_store.h"
+#include "agents/database/support/run_dir.h"
 #include "lib/buf.h"
 #include "lib/ctl.h"
 
@@ -331,7 +331,7 @@ static void serve(const struct ocf *ocf, const sigset_t *signals)
         .ocf = ocf,
         .core = resident_core_new((uint64_t)ocf_number(ocf, DATABASE_LEASE))};
 
-    fast_path(ocf, "callback", resident.callback);
+    run_dir_path(ocf, "callback", resident.callback);
     open_sources(&resident, signals);
     prctl(PR_SET_NAME, "hotwarm-lease");
     priority_take();
@@ -355,7 +355,8 @@ int resident_run(struct ocf *ocf)
     pid = fork();
     if (pid != 0)
         return pid > 0 ? OCF_SUCCESS : OCF_ERR_GENERIC;
-    if (setsid() >= 0 && chdir("/") == 0 && fast_lock(ocf, "resident.lock", 0))
+    if (setsid() >= 0 && chdir("/") == 0 &&
+        run_dir_lock(ocf, "resident.lock", 0))
         serve(ocf, &signals);
     _exit(OCF_SUCCESS);
 }

@@ -9,12 +9,14 @@
 
 #include "agents/common/followers.h"
 #include "agents/common/paths.h"
-#include "agents/database/actions/outcome.h"
+#include "agents/database/actions/role.h"
 #include "agents/database/fast/fast.h"
 #include "agents/database/fast/priority.h"
 #include "agents/database/fast/simulation.h"
+#include "agents/database/fast/turn.h"
 #include "agents/database/report/events.h"
 #include "agents/database/rules/state.h"
+#include "agents/database/support/run_dir.h"
 #include "lib/lease_limits.h"
 
 enum {
@@ -96,10 +98,7 @@ static void assume_role(void *context)
 {
     const struct step *step = context;
 
-    if (step->took_lease)
-        followers_prepare(step->action.ocf);
-    else
-        followers_tell(step->action.ocf, true);
+    role_tell(step->action.ocf, step->took_lease ? ROLE_RESERVED : ROLE_TAKEN);
 }
 
 static bool pause_for_others(void *context)
@@ -148,7 +147,7 @@ static bool linger(void *context, const char *primary)
         step->linger_until_ms = ocf_now_ms() + LINGER_MS;
         step->order.order = FAILOVER_IDLE;
         say(&step->order, sizeof step->order);
-        followers_announce(step->action.ocf, false, primary);
+        role_tell_vacancy(step->action.ocf, primary);
     }
     poll(NULL, 0, LINGER_PAUSE_MS);
     return ocf_now_ms() < step->linger_until_ms;
@@ -255,7 +254,7 @@ static void begin(struct step *step, struct ocf *ocf)
         .assume_role = assume_role,
         .pause = pause_for_others,
         .linger = linger,
-        .note_routine = fast_be_interruptible,
+        .note_routine = turn_yield,
         .context = step};
 }
 
@@ -292,13 +291,12 @@ static bool work(struct step *step, const struct record *record, bool promoted)
                         (failover->goes_ahead && result != FAILOVER_DONE);
     /* Before the notes, which may wait for the group. */
     if (failover->writable)
-        followers_open(action->ocf);
+        role_tell(action->ocf, ROLE_WRITABLE);
     if (failover->goes_ahead)
         events_note_promotion(action);
-    outcome_publish(action, result, promoted, NULL);
+    role_publish(action, result, promoted);
     return failover->successor != FAILOVER_UNREAD &&
-           followers_tell(action->ocf,
-                          followers_is_promoted(ocf_instance(action->ocf)));
+           (role_is_held(action->ocf) || role_tell(action->ocf, ROLE_LOST));
 }
 
 static void run_with_turn(struct step *step, struct record *record)
@@ -306,12 +304,11 @@ static void run_with_turn(struct step *step, struct record *record)
     struct action *action = &step->action;
     struct program_seen program;
 
-    step->lease.has_role = followers_is_promoted(ocf_instance(action->ocf));
+    step->lease.has_role = role_is_held(action->ocf);
     program_look(action->ocf, &program);
     if (program.state == PROGRAM_STOPPED) {
-        step->order.order = followers_tell(action->ocf, false)
-                                ? FAILOVER_IDLE
-                                : FAILOVER_BARRED;
+        step->order.order =
+            role_tell(action->ocf, ROLE_LOST) ? FAILOVER_IDLE : FAILOVER_BARRED;
         step->order.final = true;
     } else if (program.state != PROGRAM_RUNS) {
         step->order.order = FAILOVER_BARRED;
@@ -342,22 +339,6 @@ static bool is_awaited(const struct step *step, const struct record *record)
             own == (record->ending ? STATE_STANDBY : STATE_DETACHED));
 }
 
-static bool take_turn(const struct step *step, const struct record *record)
-{
-    const struct ocf *ocf = step->action.ocf;
-    uint64_t until_ms =
-        ocf_now_ms() + (step->lease.taken ? RECORD_MS : TURN_MS);
-
-    while (!fast_lock(ocf, "flow.lock", 0)) {
-        if (ocf_now_ms() >= until_ms)
-            return false;
-        if (is_awaited(step, record))
-            fast_interrupt(ocf);
-        poll(NULL, 0, PAUSE_MS);
-    }
-    return true;
-}
-
 int step_run(struct ocf *ocf)
 {
     struct step step = {.facts = 0};
@@ -367,15 +348,16 @@ int step_run(struct ocf *ocf)
     alarm((unsigned)((ocf_deadline_ms(ocf) - ocf_now_ms()) / 1000) + 1);
     begin(&step, ocf);
     /* The record may change between the read and the answer. */
-    fast_be_interruptible(!step.lease.taken);
+    turn_yield(!step.lease.taken);
     /* Clients or a successor wait for this. So it waits for no other action or server. */
     if (find_order(&step, &record) &&
         (step.order.order == FAILOVER_BARRED ||
          (step.order.order == FAILOVER_HOLD && record_is_leased(&record))))
         say(&step.order, sizeof step.order);
     if (record.ending || record_is_primary(&record, step.action.self))
-        fast_be_interruptible(false);
-    if (take_turn(&step, &record)) {
+        turn_yield(false);
+    if (turn_take(ocf, is_awaited(&step, &record) ? TURN_AWAITED : TURN_ROUTINE,
+                  ocf_now_ms() + (step.lease.taken ? RECORD_MS : TURN_MS))) {
         run_with_turn(&step, &record);
     } else {
         step.order.order = FAILOVER_KEEP;
@@ -393,7 +375,7 @@ int step_assess(struct ocf *ocf)
     struct action action;
 
     alarm((unsigned)((ocf_deadline_ms(ocf) - ocf_now_ms()) / 1000) + 1);
-    fast_lock(ocf, "assess.lock", 0);
+    run_dir_lock(ocf, "assess.lock", 0);
     priority_leave(ASSESS_NICE);
     action_begin(&action, ocf);
     action.store.deadline_ms = ocf_now_ms() + OTHERS_MS;

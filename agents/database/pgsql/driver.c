@@ -10,7 +10,6 @@
 #include <syslog.h>
 
 #include "agents/common/as_user.h"
-#include "agents/common/followers.h"
 #include "agents/database/pgsql/account.h"
 #include "agents/database/pgsql/backlog.h"
 #include "agents/database/pgsql/copy.h"
@@ -617,7 +616,7 @@ static int make_writable(struct pgsql_session *session, uint64_t term)
                       : promote_in_place(session);
     if (rc != 0)
         return rc;
-    followers_open(session->ocf);
+    database_opened(session->database);
     if (!restarts)
         await_standby(session);
     pgsql_slots_mark_own(session);

@@ -29,7 +29,7 @@
 
 enum { EVENTS_KEPT = 1000 };
 
-/* All are called before action_publish, while failover.now_ms is the action's beginning. */
+/* All are called before role_publish_health, while failover.now_ms is the action's beginning. */
 
 void events_note_start(struct action *action);
 

@@ -1,0 +1,183 @@
+#include "agents/database/actions/role.h"
+
+#include <string.h>
+#include <syslog.h>
+
+#include "agents/common/followers.h"
+#include "agents/database/actions/pooler.h"
+#include "agents/database/report/details.h"
+#include "agents/database/report/events.h"
+#include "agents/database/report/ports.h"
+#include "agents/database/rules/node_list.h"
+#include "lib/event.h"
+
+enum { WITHDRAW_MS = 2000 };
+
+/* --- for clients --- */
+
+static void announce(const struct ocf *ocf, const char *word,
+                     char why[PROGRAM_WHY_MAX])
+{
+    if (ocf_given(ocf, DATABASE_AGENT_PORT) &&
+        ocf_good(ocf, DATABASE_AGENT_PORT))
+        program_serves(ocf, (unsigned)ocf_number(ocf, DATABASE_AGENT_PORT),
+                       word, why);
+}
+
+bool role_tell(const struct ocf *ocf, enum role_event event)
+{
+    char why[PROGRAM_WHY_MAX];
+
+    if (event == ROLE_RELOADED && !ocf_given(ocf, DATABASE_AGENT_PORT))
+        program_serves(ocf, 0, "closed", why);
+    if (event == ROLE_CLOSING || event == ROLE_CONFIRMED)
+        announce(ocf, event == ROLE_CLOSING ? "closed" : "primary", why);
+    if (event == ROLE_RESERVED)
+        followers_prepare(ocf);
+    if (event == ROLE_TAKEN || event == ROLE_CONFIRMED)
+        followers_tell(ocf, true);
+    if (event == ROLE_WRITABLE || event == ROLE_CONFIRMED)
+        followers_open(ocf);
+    return event != ROLE_LOST || followers_tell(ocf, false);
+}
+
+void role_tell_vacancy(const struct ocf *ocf, const char *primary)
+{
+    followers_announce(ocf, false, primary);
+}
+
+bool role_is_held(const struct ocf *ocf)
+{
+    return followers_is_promoted(ocf_instance(ocf));
+}
+
+void database_opened(const struct database *database)
+{
+    role_tell(database->ocf, ROLE_WRITABLE);
+}
+
+/* --- for the cluster --- */
+
+static void add_trouble(struct action *action, enum failover_result result)
+{
+    char *why = action->failover.why;
+    size_t len = result == FAILOVER_BUSY ? 0 : strlen(why);
+
+    if (result == FAILOVER_BUSY ||
+        (result == FAILOVER_WAITS && action->trouble[0] != '\0'))
+        snprintf(why + len, DECISION_WHY_BYTES - len, "%s%s",
+                 len > 0 ? ": " : "",
+                 action->trouble[0] != '\0' ? action->trouble
+                                            : "the server is busy");
+}
+
+/* Ports are not tried in the steps of a failover. */
+static bool is_recurring(void)
+{
+    return ocf_meta("interval", 0) > 0;
+}
+
+static bool is_preferred(struct action *action)
+{
+    const struct database_kind *kind = action->kind;
+    void *context = action->failover.driver_context;
+    bool local = kind->has_local_data != NULL && kind->has_local_data(context);
+    bool former = kind->was_primary != NULL && kind->was_primary(context);
+    const struct record_node *own;
+    struct record record;
+
+    if ((!local && !former) ||
+        record_store_group.read(&action->store, &record) != 0)
+        return false;
+    own = record_get(&record, action->self);
+    return record.term == 0
+               ? former && own != NULL && !own->empty
+               : local && strcmp(record.primary, action->self) == 0;
+}
+
+enum failover_result role_publish_health(struct action *action,
+                                         enum failover_result result,
+                                         bool primary)
+{
+    struct fitness_verdict verdict = {.withholds = false};
+
+    if (result != FAILOVER_DONE && result != FAILOVER_WAITS &&
+        result != FAILOVER_BUSY)
+        return result;
+    add_trouble(action, result);
+    /* The server may have taken the time that was meant for the group. */
+    action->store.deadline_ms = budget_action_ms(action->ocf, BUDGET_PUBLISH);
+    if (!primary && result != FAILOVER_DONE && is_recurring())
+        ports_explain(action);
+    action->failover.now_ms = event_now_ms();
+    if (failover_publish(&action->failover, primary, &verdict) !=
+        FAILOVER_DONE) {
+        ocf_log(action->ocf, LOG_WARNING, "%s", action->store.why);
+        verdict.withholds =
+            !primary &&
+            node_list_has(action->failover.policy.nofailover, action->self);
+    }
+    program_set_score(action->ocf,
+                      verdict.withholds ? PROGRAM_NEVER
+                      : action->failover.successor == FAILOVER_THIS_NODE ||
+                              is_preferred(action)
+                          ? PROGRAM_PREFERRED
+                          : PROGRAM_READY);
+    if (is_recurring())
+        ports_publish(action);
+    action->degraded = verdict.degraded;
+    return result;
+}
+
+void role_withdraw(struct action *action)
+{
+    action->store.deadline_ms = ocf_now_ms() + WITHDRAW_MS;
+    record_store_group.write_health(&action->store, action->self, NULL);
+    details_withdraw(&action->store, action->self);
+}
+
+void role_publish_unknown(const struct action *action)
+{
+    bool barred =
+        node_list_has(action->failover.policy.nofailover, action->self);
+
+    program_set_score(action->ocf, barred ? PROGRAM_NEVER : PROGRAM_READY);
+}
+
+/* Without the group or an answer of the server, announcements stay as they are. */
+enum failover_result role_publish(struct action *action,
+                                  enum failover_result result, bool promoted)
+{
+    const struct failover *failover = &action->failover;
+    bool primary = promoted || failover->state == HEALTH_PRIMARY;
+    bool had = role_is_held(action->ocf);
+
+    if (primary && result != FAILOVER_UNKNOWN && result != FAILOVER_BUSY)
+        announce(action->ocf, result == FAILOVER_DONE ? "primary" : "closed",
+                 action->mute);
+    else if (!primary && failover->reads != FAILOVER_READS_AS_BEFORE)
+        announce(action->ocf,
+                 failover->reads == FAILOVER_READS_GOOD ? "standby" : "closed",
+                 action->mute);
+    if (failover->writable)
+        followers_open(action->ocf);
+    if (primary)
+        events_note_primary(action, result);
+    role_publish_health(action, result, primary);
+    if (failover->opened && failover->serves && action->store.publishes)
+        GROUP_QUERY(&action->store, "PUBLISH",
+                    GROUP_KEY(&action->store, RECORD_KEY, NULL), "opened");
+    /* A notification has taken the role meanwhile, so the record that was read is out of date. */
+    if (had && !role_is_held(action->ocf))
+        return result;
+    if (failover->successor != FAILOVER_UNREAD)
+        followers_tell(action->ocf, failover_has_role(failover, promoted, had));
+    else if (promoted && failover->opened && result == FAILOVER_DONE)
+        followers_tell(action->ocf, true);
+    if (failover->serves || failover->overtaken)
+        followers_announce(action->ocf, failover->serves, failover->primary);
+    if (result == FAILOVER_DONE && failover->state == HEALTH_PRIMARY &&
+        failover->serves)
+        pooler_resume(action);
+    return result;
+}

@@ -1,0 +1,60 @@
+#include "agents/database/support/run_dir.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <unistd.h>
+
+#include "agents/common/program.h"
+
+enum { PAUSE_MS = 2 };
+
+const struct smallfile_dir *run_dir_of(const struct ocf *ocf)
+{
+    static char path[PROGRAM_PATH_MAX];
+    static const struct smallfile_dir dir = {.path = path};
+
+    program_dir(ocf, path);
+    return &dir;
+}
+
+const char *run_dir_path(const struct ocf *ocf, const char *name,
+                         char path[PATH_MAX])
+{
+    snprintf(path, PATH_MAX, "%s/%s", run_dir_of(ocf)->path, name);
+    return path;
+}
+
+/* A record lock names its holder, and no child inherits it. */
+bool run_dir_lock(const struct ocf *ocf, const char *name, uint64_t until_ms)
+{
+    struct flock lock = {.l_type = F_WRLCK};
+    char path[PATH_MAX];
+    int fd =
+        open(run_dir_path(ocf, name, path), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+
+    while (fd >= 0 && fcntl(fd, F_SETLK, &lock) != 0) {
+        if (ocf_now_ms() >= until_ms) {
+            close(fd);
+            return false;
+        }
+        poll(NULL, 0, PAUSE_MS);
+    }
+    return fd >= 0;
+}
+
+pid_t run_dir_signal(const struct ocf *ocf, const char *name, int signal)
+{
+    struct flock lock = {.l_type = F_WRLCK};
+    char path[PATH_MAX];
+    int fd = open(run_dir_path(ocf, name, path), O_RDWR | O_CLOEXEC);
+    bool held =
+        fd >= 0 && fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+
+    if (fd >= 0)
+        close(fd);
+    if (!held || lock.l_pid <= 0)
+        return 0;
+    kill(lock.l_pid, signal);
+    return lock.l_pid;
+}

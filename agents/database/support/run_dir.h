@@ -1,0 +1,49 @@
+/* run_dir: the markers and locks of a database in RUN_DIR/RESOURCE, which a boot empties.
+ *
+ * WHAT
+ *   name              writer         meaning; lifetime
+ *   promoted          role           this node has the primary's role; until it gives that up
+ *   opening           role           its server is not writable yet; until it is
+ *   demoting          role           a follower may still have the role; until none has
+ *   primary           role           a link to "up NODE" or "down NODE"; until the role changes
+ *   followers/NAME    that follower  its callback; while it runs
+ *   addresses/NAME    that follower  a link to its address, which the lease guards; while it runs
+ *   callback          fast           the parameters for steps; while a resident process is wanted
+ *   pooler            pooler         the parameters for its commands; until the next command
+ *   leaving           leaving        standbys that are about to stop; for a minute
+ *   unanswered        halt           since when the server is silent; until it answers or starts
+ *   settings.started  settings       the settings at the server's start; until the next start
+ *   copy-attempts     copy_attempts  failed copies; until the node replicates
+ *
+ *   lock              held by
+ *   flow.lock         the one action or step that works on the node (turn.h)
+ *   resident.lock     the resident process
+ *   assess.lock       the simulation of Pacemaker's choice
+ *   pooler.N.lock     a command for the Nth pooler
+ *
+ * NOT HERE
+ *   A driver's files: its paths.h. Those of any agent: program.h, accepted.h, first_monitor.h and
+ *   probe_history.h. Keys in the replica group: keys.h.
+ */
+#ifndef HOTWARM_AGENTS_DATABASE_SUPPORT_RUN_DIR_H
+#define HOTWARM_AGENTS_DATABASE_SUPPORT_RUN_DIR_H
+
+#include <limits.h>
+
+#include "agents/database/support/smallfile.h"
+#include "lib/ocf.h"
+
+/* It lasts until the next call. */
+const struct smallfile_dir *run_dir_of(const struct ocf *ocf);
+
+const char *run_dir_path(const struct ocf *ocf, const char *name,
+                         char path[PATH_MAX]);
+
+/* Takes a lock until the process ends. False: it was still held at `until_ms`. */
+bool run_dir_lock(const struct ocf *ocf, const char *name, uint64_t until_ms);
+
+/* Sends the signal, which may be 0, to the lock's holder, and returns that; 0: there is none. The
+ * caller must not hold the lock, which this would release. */
+pid_t run_dir_signal(const struct ocf *ocf, const char *name, int signal);
+
+#endif
