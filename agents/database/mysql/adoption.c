@@ -38,8 +38,7 @@ static bool has_schemas(const struct ocf *ocf, struct mysql_conn *conn)
     char path[MYSQL_PATH_BYTES];
 
     if (!mysql_conn_is_mariadb(conn))
-        return !mysql_conn_exec(conn, "SELECT COUNT(*) AS n " OWN_SCHEMAS) ||
-               mysql_conn_number(conn, "n") > 0;
+        return mysql_conn_count(conn, "SELECT COUNT(*)=0 " OWN_SCHEMAS) == 0;
     if (!mysql_conn_exec(conn, "SELECT CAST(CONVERT(schema_name USING "
                                "filename) AS BINARY) AS name " OWN_SCHEMAS))
         return true;
@@ -89,13 +88,6 @@ bool mysql_adoption_empty_write(struct mysql_conn *conn)
            mysql_conn_exec(conn, MYSQL_EMPTY_WRITE) &&
            mysql_conn_exec(conn, "SET SESSION sql_log_bin=0") &&
            mysql_dialect_exec(conn, dialect->lock);
-}
-
-/* Whether nodes with the same GTIDs may have different rows. */
-static bool was_filtered(const struct ocf *ocf, struct mysql_conn *conn)
-{
-    return mysql_paths_has(ocf, MYSQL_IN_DATA, MYSQL_UNLOGGED) ||
-           !mysql_source_query(conn) || mysql_source_filter(conn) != NULL;
 }
 
 /* MariaDB: this connection's writes get that server_id, in the domain of the history. */
@@ -149,8 +141,11 @@ static bool make_history_unique(const struct database *database,
     if (mysql_conn_is_mariadb(conn))
         return empty ? mysql_conn_exec(conn, "RESET MASTER")
                      : mark_mariadb(database, conn);
-    /* MySQL's GTIDs are already unique. */
-    return (logged && !was_filtered(database->ocf, conn)) ||
+    /* MySQL's GTIDs are already unique. But after a filter, nodes with the same GTIDs may have
+     * different rows. */
+    return (logged &&
+            !mysql_paths_has(database->ocf, MYSQL_IN_DATA, MYSQL_UNLOGGED) &&
+            mysql_source_query(conn) && mysql_source_filter(conn) == NULL) ||
            mysql_adoption_empty_write(conn);
 }
 
@@ -178,17 +173,14 @@ int mysql_adoption_mark(const struct database *database,
     if (mysql_copy_is_new(ocf) || (joined && strcmp(text, EMPTY) != 0))
         return 0;
     /* Data that the agent cannot manage stay as they are. */
-    if (!joined && !has_one_domain(conn) &&
-        !mysql_adoption_is_empty(ocf, conn)) {
-        ocf_reason(ocf, "the binary log has several GTID domains: use a single "
+    if (!joined && !has_one_domain(conn) && !mysql_adoption_is_empty(ocf, conn))
+        return OCF_FAIL(ocf, 1,
+                        "the binary log has several GTID domains: use a single "
                         "gtid_domain_id");
-        return 1;
-    }
     if (make_history_unique(database, conn, joined))
         return 0;
-    ocf_reason(ocf, "cannot write to the binary log: %s",
-               mysql_conn_error(conn));
-    return 1;
+    return OCF_FAIL(ocf, 1, "cannot write to the binary log: %s",
+                    mysql_conn_error(conn));
 }
 
 int mysql_adoption_join(const struct ocf *ocf, struct mysql_conn *conn)

@@ -71,8 +71,7 @@ int mysql_backlog_await(void *context, uint64_t until_ms)
     if (conn != NULL && replicates(conn)) {
         buf_printf(&received, "%s",
                    mysql_conn_text(conn, mysql_dialect_of(conn)->received));
-        buf_u8(&received, '\0');
-        rc = await_applied(conn, (const char *)received.data, until_ms);
+        rc = await_applied(conn, buf_text(&received), until_ms);
     }
     buf_free(&received);
     mysql_conn_close(conn);

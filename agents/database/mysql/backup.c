@@ -11,20 +11,9 @@
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/sync.h"
 
-/* In data from copy_command: created by the script, and then given their GTID. */
 static const char RESTORED[] = "hotwarm.restored";
-
-/* In such data, once replication could not continue them. */
 static const char REFUSED[] = "hotwarm.refused";
-
-/* In the data of any copy, until they are used: their GTID. */
 static const char UNUSED[] = "hotwarm.unused";
-
-static bool is_wanted(const struct ocf *ocf, const struct mysql_conn *conn)
-{
-    return *ocf_text(ocf, MYSQL_COPY_COMMAND) != '\0' &&
-           mysql_conn_is_mariadb(conn);
-}
 
 void mysql_backup_identify(const struct database *database,
                            struct mysql_conn *conn)
@@ -33,7 +22,7 @@ void mysql_backup_identify(const struct database *database,
     uint64_t id;
 
     if (!mysql_conn_is_mariadb(conn) ||
-        (!is_wanted(database->ocf, conn) &&
+        (*ocf_text(database->ocf, MYSQL_COPY_COMMAND) == '\0' &&
          ocf_number(database->ocf, MYSQL_COPY_IN_PLACE) == 0) ||
         mysql_conn_count(conn, "SELECT COUNT(*)=0 FROM "
                                "information_schema.tables WHERE "
@@ -52,7 +41,8 @@ void mysql_backup_identify(const struct database *database,
  * the server's present server_id, which changes at each promotion and demotion. */
 void mysql_backup_fix_gtid(const struct ocf *ocf, struct mysql_conn *conn)
 {
-    if (is_wanted(ocf, conn) &&
+    if (*ocf_text(ocf, MYSQL_COPY_COMMAND) != '\0' &&
+        mysql_conn_is_mariadb(conn) &&
         mysql_conn_count(conn, "SELECT @@gtid_binlog_pos NOT IN "
                                "('', @@gtid_slave_pos)") != 0 &&
         !mysql_conn_exec(conn, "SET GLOBAL gtid_slave_pos=@@gtid_binlog_pos"))
@@ -85,16 +75,14 @@ bool mysql_backup_is_unused(const struct ocf *ocf, struct mysql_conn *conn)
 
 void mysql_backup_note_use(const struct ocf *ocf)
 {
-    if (mysql_paths_has(ocf, MYSQL_IN_DATA, UNUSED))
-        mysql_paths_remove(ocf, MYSQL_IN_DATA, UNUSED);
+    mysql_paths_remove(ocf, MYSQL_IN_DATA, UNUSED);
 }
 
 int mysql_backup_note_refusal(const struct ocf *ocf)
 {
     return mysql_paths_has(ocf, MYSQL_IN_DATA, RESTORED) &&
-                   !mysql_paths_has(ocf, MYSQL_IN_DATA, REFUSED)
-               ? mysql_paths_write(ocf, MYSQL_IN_DATA, REFUSED, "")
-               : 0;
+           !mysql_paths_has(ocf, MYSQL_IN_DATA, REFUSED) &&
+           mysql_paths_write(ocf, MYSQL_IN_DATA, REFUSED, "") != 0;
 }
 
 bool mysql_backup_is_stuck(const struct ocf *ocf, struct mysql_conn *conn)

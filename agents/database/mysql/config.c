@@ -106,8 +106,19 @@ const struct mysql_config *mysql_config_read(const struct ocf *ocf, int wait_ms)
     return &config;
 }
 
-static enum mysql_product judge(const char *binary, const char *text,
-                                char too_old[LAUNCH_LINE_MAX])
+const char *mysql_config_split(const char *option,
+                               char name[MYSQL_CONFIG_NAME_BYTES])
+{
+    const size_t len = strcspn(option, "=");
+
+    snprintf(name, MYSQL_CONFIG_NAME_BYTES, "%.*s", (int)len, option);
+    while ((name = strchr(name, '-')) != NULL)
+        *name = '_';
+    return option[len] == '=' ? option + len + 1 : NULL;
+}
+
+enum mysql_product mysql_config_product(const struct ocf *ocf,
+                                        char too_old[LAUNCH_LINE_MAX])
 {
     /* Older MariaDB cannot cut its binary log in crash recovery. Older MySQL lacks the
      * statements and plugins that are named after SOURCE and REPLICA. */
@@ -115,33 +126,25 @@ static enum mysql_product judge(const char *binary, const char *text,
         const char *name, *oldest;
     } products[] = {[MYSQL_MARIADB] = {"MariaDB", "10.6.2"},
                     [MYSQL_ORACLE] = {"MySQL", "8.0.26"}};
-    const enum mysql_product product =
-        strstr(text, "MariaDB") != NULL ? MYSQL_MARIADB : MYSQL_ORACLE;
-    const char *at = strstr(text, "Ver ");
-    char version[16];
-
-    if (at == NULL || sscanf(at, "Ver %15[0-9.]", version) != 1)
-        return MYSQL_UNKNOWN_PRODUCT;
-    if (strverscmp(version, products[product].oldest) < 0)
-        snprintf(too_old, LAUNCH_LINE_MAX,
-                 "%.60s is %s %s: install %s or later", binary,
-                 products[product].name, version, products[product].oldest);
-    return product;
-}
-
-enum mysql_product mysql_config_product(const struct ocf *ocf,
-                                        char too_old[LAUNCH_LINE_MAX])
-{
+    const char *binary = mysql_config_binary(ocf), *at = NULL;
     enum mysql_product product = MYSQL_UNKNOWN_PRODUCT;
+    char error[LAUNCH_LINE_MAX], version[16];
     struct textfile output = {0};
-    char error[LAUNCH_LINE_MAX];
     struct argv argv = {0};
 
     too_old[0] = '\0';
-    argv_add(&argv, "%s", mysql_config_binary(ocf));
+    argv_add(&argv, "%s", binary);
     argv_add_text(&argv, "--no-defaults --version");
     if (capture(ocf, &argv, MYSQL_CONFIG_ASK_MS, &output, error) == 0)
-        product = judge(mysql_config_binary(ocf), output.text, too_old);
+        at = strstr(output.text, "Ver ");
+    if (at != NULL && sscanf(at, "Ver %15[0-9.]", version) == 1) {
+        product = strstr(output.text, "MariaDB") != NULL ? MYSQL_MARIADB
+                                                         : MYSQL_ORACLE;
+        if (strverscmp(version, products[product].oldest) < 0)
+            snprintf(too_old, LAUNCH_LINE_MAX,
+                     "%.60s is %s %s: install %s or later", binary,
+                     products[product].name, version, products[product].oldest);
+    }
     textfile_free(&output);
     return product;
 }

@@ -13,7 +13,7 @@
 #include "agents/common/argv.h"
 #include "agents/common/launch.h"
 
-enum { MYSQL_CONFIG_ASK_MS = 15000 };
+enum { MYSQL_CONFIG_ASK_MS = 15000, MYSQL_CONFIG_NAME_BYTES = 512 };
 
 struct mysql_config {
     struct argv options;         /* NAME or NAME=VALUE, as written, in order */
@@ -29,6 +29,10 @@ void mysql_config_add_file(const struct ocf *ocf, struct argv *argv);
 /* The result lives as long as the process. Only the first call waits. */
 const struct mysql_config *mysql_config_read(const struct ocf *ocf,
                                              int wait_ms);
+
+/* An option's name, with underscores for dashes. Returns its value; NULL if it has none. */
+const char *mysql_config_split(const char *option,
+                               char name[MYSQL_CONFIG_NAME_BYTES]);
 
 enum mysql_product { MYSQL_UNKNOWN_PRODUCT, MYSQL_MARIADB, MYSQL_ORACLE };
 

@@ -15,10 +15,9 @@
 
 #include "agents/common/paths.h"
 #include "agents/database/mysql/backup.h"
-#include "agents/database/mysql/clone.h"
 #include "agents/database/mysql/config.h"
+#include "agents/database/mysql/copy_input.h"
 #include "agents/database/mysql/disk_space.h"
-#include "agents/database/mysql/layout.h"
 #include "agents/database/mysql/login.h"
 #include "agents/database/mysql/myisam.h"
 #include "agents/database/mysql/param.h"
@@ -31,30 +30,10 @@
 
 enum { COMMAND_BYTES = 2048, PORT_MS = 2000, MEGABYTE = 1 << 20 };
 
-/* In the data directory, from mysql_copy_continue until mysql_copy_claim. */
-static const char COPIED[] = "hotwarm.copied";
-
-/* In the data directory: the values of copy_command and copy_rate. */
-static const char COMMAND[] = "hotwarm.command", RATE[] = "hotwarm.rate";
-
-/* In the data directory: the old data are only a restored backup, and need not be kept. */
-static const char DISPOSABLE[] = "hotwarm.disposable";
-
-/* In the data directory: the old data are kept in addition to those from the last copy. */
-static const char KEEP_BOTH[] = "hotwarm.keep-both";
-
-/* In the donor's run directory: the key of the last copy that it sent. */
+static const char COPIED[] = "hotwarm.copied", RATE[] = "hotwarm.rate";
 static const char KEY[] = "copy.key";
 
-/* The first line of a file in the data directory. */
-static bool read_file(const struct ocf *ocf, const char *name, char *text,
-                      size_t size)
-{
-    const struct smallfile_dir data =
-        mysql_user_dir(ocf, mysql_paths_datadir(ocf));
-
-    return smallfile_read_line(&data, name, text, size);
-}
+#define ARGUMENTS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 /* Runs hotwarm-mariadb-copy as the server's user. */
 static int run_script(const struct ocf *ocf, const char *verb,
@@ -79,22 +58,15 @@ static int run_script(const struct ocf *ocf, const char *verb,
     return program_run(ocf, command);
 }
 
-static int run_on_data(const struct ocf *ocf, const char *verb)
-{
-    const char *const arguments[] = {mysql_paths_datadir(ocf), NULL};
-
-    return run_script(ocf, verb, arguments);
-}
-
 int mysql_copy_swap(const struct ocf *ocf)
 {
-    return run_on_data(ocf, "swap");
+    return run_script(ocf, "swap", ARGUMENTS(mysql_paths_datadir(ocf)));
 }
 
 int mysql_copy_clean_up(const struct ocf *ocf)
 {
     return mysql_paths_has(ocf, MYSQL_IN_DATA, MYSQL_COPY_DIRECTORY)
-               ? run_on_data(ocf, "tidy")
+               ? run_script(ocf, "tidy", ARGUMENTS(mysql_paths_datadir(ocf)))
                : OCF_SUCCESS;
 }
 
@@ -104,24 +76,19 @@ int mysql_copy_clean_up(const struct ocf *ocf)
 struct receiver {
     struct mysql_session *session;
     const char *donor;
+    const struct smallfile_dir *dir; /* the script's */
 };
 
 /* The script keeps the file `lock` locked while it receives. */
 static bool is_running(void *context)
 {
-    const struct ocf *ocf = ((struct receiver *)context)->session->ocf;
-    char path[MYSQL_PATH_BYTES];
-    struct as_user user;
+    const struct smallfile_dir *dir = ((struct receiver *)context)->dir;
+    const int fd = mysql_paths_open(dir, "lock", O_RDONLY | O_NOFOLLOW);
     bool locked;
-    int fd = -1;
 
-    mysql_paths_file(ocf, MYSQL_IN_DATA, MYSQL_COPY_DIRECTORY "/lock", path);
-    if (mysql_user_begin(ocf, &user) == 0)
-        fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-    as_user_end(&user);
     /* A copy that an earlier version of the agent started has no such file. */
     if (fd < 0)
-        return mysql_paths_has(ocf, MYSQL_IN_DATA, MYSQL_COPY_DIRECTORY "/key");
+        return smallfile_exists(dir, "key");
     locked = flock(fd, LOCK_SH | LOCK_NB) != 0;
     close(fd);
     return locked;
@@ -135,35 +102,16 @@ static int64_t rate(const struct ocf *ocf)
     return bytes > 0 && bytes < MEGABYTE ? MEGABYTE : bytes;
 }
 
-/* A running copy reads it once a second. */
-static int write_rate(const struct ocf *ocf)
-{
-    char before[32], now[32];
-
-    snprintf(now, sizeof now, "%" PRId64, rate(ocf));
-    return read_file(ocf, RATE, before, sizeof before) &&
-                   strcmp(before, now) == 0
-               ? 0
-               : mysql_paths_write(ocf, MYSQL_IN_DATA, RATE, now);
-}
-
-static bool copy_has(const struct ocf *ocf, const char *name)
-{
-    char path[MYSQL_PATH_BYTES];
-
-    snprintf(path, sizeof path, MYSQL_COPY_DIRECTORY "/%s", name);
-    return mysql_paths_has(ocf, MYSQL_IN_DATA, path);
-}
-
 /* After the command has failed, the next attempt copies from the donor. NULL: so does this one. */
-static const char *choose_command(const struct mysql_session *session)
+static const char *choose_command(const struct mysql_session *session,
+                                  const struct smallfile_dir *dir)
 {
     const struct ocf *ocf = session->ocf;
     const char *command = ocf_text(ocf, MYSQL_COPY_COMMAND);
 
     if (*command == '\0' ||
-        (copy_has(ocf, "command") && copy_has(ocf, "failed") &&
-         !copy_has(ocf, "needs")))
+        (smallfile_exists(dir, "command") && smallfile_exists(dir, "failed") &&
+         !smallfile_exists(dir, "needs")))
         return NULL;
     if (!mysql_backup_is_stuck(ocf, session->conn))
         return command;
@@ -173,35 +121,26 @@ static const char *choose_command(const struct mysql_session *session)
     return NULL;
 }
 
-static int start_mariadb(const struct mysql_session *session)
+static int start_mariadb(const struct mysql_session *session,
+                         const struct smallfile_dir *dir)
 {
     const struct ocf *ocf = session->ocf;
-    const char *const arguments[] = {mysql_paths_datadir(ocf),
-                                     ocf_text(ocf, MYSQL_COPY_PORT),
-                                     mysql_config_binary(ocf), NULL};
     const bool kept = mysql_paths_has(ocf, MYSQL_IN_DATA, MYSQL_COPY_KEPT);
     const bool stuck = kept && mysql_backup_is_stuck(ocf, session->conn);
     const bool unused = kept && mysql_backup_is_unused(ocf, session->conn);
     /* A donor's copy may be all that is left of that donor's writes. */
     const bool disposable = stuck && unused;
 
-    return mysql_paths_write(ocf, MYSQL_IN_DATA, DISPOSABLE,
+    return mysql_paths_write(ocf, MYSQL_IN_DATA, "hotwarm.disposable",
                              disposable ? "" : NULL) != 0 ||
-           mysql_paths_write(ocf, MYSQL_IN_DATA, KEEP_BOTH,
+           mysql_paths_write(ocf, MYSQL_IN_DATA, "hotwarm.keep-both",
                              stuck != unused ? "" : NULL) != 0 ||
-           mysql_paths_write(ocf, MYSQL_IN_DATA, COMMAND,
-                             choose_command(session)) != 0 ||
-           run_script(ocf, "receive", arguments) != OCF_SUCCESS;
-}
-
-static int start_mysql(const struct mysql_session *session, const char *donor)
-{
-    const struct ocf *ocf = session->ocf;
-    const char *const arguments[] = {mysql_paths_datadir(ocf),
-                                     mysql_config_binary(ocf), NULL};
-
-    return mysql_clone_prepare(session, donor, rate(ocf) / MEGABYTE) != 0 ||
-           run_script(ocf, "clone", arguments) != OCF_SUCCESS;
+           mysql_paths_write(ocf, MYSQL_IN_DATA, "hotwarm.command",
+                             choose_command(session, dir)) != 0 ||
+           run_script(ocf, "receive",
+                      ARGUMENTS(mysql_paths_datadir(ocf),
+                                ocf_text(ocf, MYSQL_COPY_PORT),
+                                mysql_config_binary(ocf))) != OCF_SUCCESS;
 }
 
 static int start(void *context)
@@ -210,21 +149,27 @@ static int start(void *context)
     struct mysql_session *session = receiver->session;
     const struct ocf *ocf = session->ocf;
 
-    if (copy_has(ocf, "key") && !copy_has(ocf, "failed")) {
+    if (smallfile_exists(receiver->dir, "key") &&
+        !smallfile_exists(receiver->dir, "failed")) {
         ocf_log(ocf, LOG_WARNING, "the copy was killed, and starts again");
         database_trouble(session->database, "the last copy was killed");
     }
-    if (mysql_layout_of_server(ocf, session->conn) != 0)
+    if (mysql_copy_input_layout(ocf, session->conn) != 0)
         return 1;
-    return mysql_conn_is_mariadb(session->conn)
-               ? start_mariadb(session)
-               : start_mysql(session, receiver->donor);
+    if (mysql_conn_is_mariadb(session->conn))
+        return start_mariadb(session, receiver->dir);
+    return mysql_copy_input_clone(session, receiver->donor,
+                                  rate(ocf) / MEGABYTE) != 0 ||
+           run_script(ocf, "clone",
+                      ARGUMENTS(mysql_paths_datadir(ocf),
+                                mysql_config_binary(ocf))) != OCF_SUCCESS;
 }
 
 static int swap(void *context)
 {
-    const struct ocf *ocf = ((struct receiver *)context)->session->ocf;
-    const bool disposable = copy_has(ocf, "disposable");
+    const struct receiver *receiver = context;
+    const struct ocf *ocf = receiver->session->ocf;
+    const bool disposable = smallfile_exists(receiver->dir, "disposable");
 
     if (mysql_copy_swap(ocf) != OCF_SUCCESS)
         return 1;
@@ -294,58 +239,57 @@ static void report_progress(const struct mysql_session *session,
 /* Returns ENOSPC, or fails with a reason. */
 static int delete_data(const struct ocf *ocf, const char *keep)
 {
-    const char *const arguments[] = {mysql_paths_datadir(ocf), keep, NULL};
-
     ocf_log(ocf, LOG_NOTICE,
             "copy_in_place: deleting the data to make room for the copy. %s",
             *keep != '\0' ? "The binary logs with writes that the donor lacks "
                             "are kept as hotwarm-kept-*"
                           : "The donor has all of their writes");
-    return program_end(ocf) == OCF_SUCCESS &&
-                   run_script(ocf, "vacate", arguments) == OCF_SUCCESS
-               ? ENOSPC
-               : 1;
+    if (program_end(ocf) != OCF_SUCCESS ||
+        run_script(ocf, "vacate", ARGUMENTS(mysql_paths_datadir(ocf), keep)) !=
+            OCF_SUCCESS)
+        return 1;
+    return ENOSPC;
 }
 
 /* Applies the parameters to a copy of MariaDB. Returns 0 if it can go on, or else as
  * mysql_copy_receive. */
 static int steer(const struct mysql_session *session, const char *source,
-                 const char *path)
+                 const struct smallfile_dir *dir)
 {
     const struct ocf *ocf = session->ocf;
-    char keep[MYSQL_PATH_BYTES];
+    char keep[MYSQL_PATH_BYTES], before[32], now[32];
+    const int rc = mysql_disk_space_check(session, source, dir, keep);
 
-    switch (mysql_disk_space_check(session->database, session->conn, source,
-                                   path, keep)) {
-    case MYSQL_DISK_SPACE_WAIT:
-        return EINPROGRESS;
-    case MYSQL_DISK_SPACE_DELETE:
-        return delete_data(ocf, keep);
-    case MYSQL_DISK_SPACE_TRY:
-        break;
-    }
+    if (rc != 0)
+        return rc == MYSQL_DISK_SPACE_DELETE ? delete_data(ocf, keep) : rc;
     /* Removing the parameter ends a command that hangs. */
-    if (copy_has(ocf, "command") &&
+    if (smallfile_exists(dir, "command") &&
         *ocf_text(ocf, MYSQL_COPY_COMMAND) == '\0' &&
         mysql_copy_clean_up(ocf) != OCF_SUCCESS)
         return 1;
-    return write_rate(ocf) != 0;
+    /* A running copy reads its rate once a second. */
+    snprintf(now, sizeof now, "%" PRId64, rate(ocf));
+    mysql_paths_read(ocf, MYSQL_IN_DATA, RATE, before, sizeof before);
+    return strcmp(before, now) != 0 &&
+           mysql_paths_write(ocf, MYSQL_IN_DATA, RATE, now) != 0;
 }
 
 int mysql_copy_receive(struct mysql_session *session, const char *donor,
                        char ticket[RECORD_TICKET_BYTES])
 {
     char path[MYSQL_PATH_BYTES] = "", text[DRIVER_TROUBLE_BYTES], port[16];
-    const struct copy_job job = {.dir = mysql_user_dir(session->ocf, path),
-                                 .context = &(struct receiver){session, donor},
-                                 .is_running = is_running,
-                                 .start = start,
-                                 .swap = swap};
+    const struct copy_job job = {
+        .dir = mysql_user_dir(session->ocf, path),
+        .context = &(struct receiver){session, donor, &job.dir},
+        .is_running = is_running,
+        .start = start,
+        .swap = swap};
     uint64_t until;
-    int rc;
+    int rc = 0;
 
     mysql_paths_file(session->ocf, MYSQL_IN_DATA, MYSQL_COPY_DIRECTORY, path);
-    rc = mysql_conn_is_mariadb(session->conn) ? steer(session, donor, path) : 0;
+    if (mysql_conn_is_mariadb(session->conn))
+        rc = steer(session, donor, &job.dir);
     if (rc != 0)
         return rc;
     rc = copy_job_advance(session->database, &job);
@@ -366,61 +310,36 @@ int mysql_copy_receive(struct mysql_session *session, const char *donor,
 
 /* --- continuing from the new data --- */
 
-/* The GTID is the third field, if any. The file's name depends on the version. */
-static bool read_gtid(const struct ocf *ocf, char gtid[MYSQL_GTID_BYTES])
-{
-    char text[MYSQL_PATH_BYTES];
-
-    if (!read_file(ocf, "mariadb_backup_binlog_info", text, sizeof text) &&
-        !read_file(ocf, "xtrabackup_binlog_info", text, sizeof text))
-        return false;
-    if (sscanf(text, "%*s %*s %511s", gtid) != 1)
-        gtid[0] = '\0';
-    return true;
-}
-
 /* Finds the newest write in the copy. mariabackup's GTID can be a few writes too old, and
  * those would be applied twice. That happens if the donor is a standby: then gtid_slave_pos is
  * exact. It also happens if the donor is a primary that has not written in its term: then
- * `before`, its GTID state when the copy began, is exact. */
-static bool find_newest(const struct ocf *ocf, struct mysql_conn *conn,
-                        const struct position *before,
+ * `note`, its GTID state when the copy began, is exact. */
+static bool find_newest(const struct smallfile_dir *data,
+                        struct mysql_conn *conn, const char *note,
                         struct position *position)
 {
-    char gtid[MYSQL_GTID_BYTES] = "";
-    struct position applied = {0};
+    char text[MYSQL_PATH_BYTES], gtid[MYSQL_GTID_BYTES];
+    struct position applied, before;
 
-    if (!read_gtid(ocf, gtid) || !mysql_position_parse(gtid, "", position) ||
-        !mysql_conn_exec(conn, "SELECT @@gtid_slave_pos AS applied") ||
-        !mysql_position_parse(mysql_conn_text(conn, "applied"), "", &applied))
+    /* The GTID is the third field, if any. The file's name depends on the version. */
+    if (!smallfile_read_line(data, "mariadb_backup_binlog_info", text,
+                             sizeof text) &&
+        !smallfile_read_line(data, "xtrabackup_binlog_info", text, sizeof text))
         return false;
-    return mysql_position_merge(position, &applied) &&
-           mysql_position_merge(position, before);
+    if (sscanf(text, "%*s %*s %511s", gtid) != 1)
+        gtid[0] = '\0';
+    return mysql_position_parse("", note, &before) &&
+           mysql_position_parse(gtid, "", position) &&
+           mysql_conn_exec(conn, "SELECT @@gtid_slave_pos AS applied") &&
+           mysql_position_parse(mysql_conn_text(conn, "applied"), "",
+                                &applied) &&
+           mysql_position_merge(position, &applied) &&
+           mysql_position_merge(position, &before);
 }
 
 bool mysql_copy_is_new(const struct ocf *ocf)
 {
     return mysql_paths_has(ocf, MYSQL_IN_DATA, MYSQL_COPY_NOTE);
-}
-
-static int flush(const struct ocf *ocf)
-{
-    const char *datadir = mysql_paths_datadir(ocf);
-    struct as_user user;
-    int error = mysql_user_begin(ocf, &user);
-
-    if (error == 0)
-        error = durable_flush(datadir);
-    as_user_end(&user);
-    if (error != 0)
-        ocf_reason(ocf, "cannot flush %s: %s", datadir, strerror(error));
-    return error;
-}
-
-static int mark_continued(const struct ocf *ocf)
-{
-    return mysql_paths_write(ocf, MYSQL_IN_DATA, COPIED, "") != 0 ||
-           mysql_paths_remove(ocf, MYSQL_IN_DATA, MYSQL_COPY_NOTE) != 0;
 }
 
 bool mysql_copy_claim(const struct ocf *ocf)
@@ -429,39 +348,52 @@ bool mysql_copy_claim(const struct ocf *ocf)
            mysql_paths_remove(ocf, MYSQL_IN_DATA, COPIED) == 0;
 }
 
+static int set_gtid_state(const struct ocf *ocf, struct mysql_conn *conn)
+{
+    const struct smallfile_dir data = mysql_paths_data(ocf);
+    char gtid[MYSQL_GTID_BYTES], note[POSITION_TEXT_BYTES],
+        state[POSITION_TEXT_BYTES];
+    struct position position;
+    struct as_user user;
+    int error;
+
+    smallfile_read_line(&data, MYSQL_COPY_NOTE, note, sizeof note);
+    if (!find_newest(&data, conn, note, &position))
+        return OCF_FAIL(ocf, 1,
+                        "cannot determine the GTID position of the copy "
+                        "(donor's state: %s)",
+                        note);
+    mysql_position_newest(&position, gtid);
+    mysql_position_state(&position, state);
+    if (!mysql_conn_exec(conn, "RESET MASTER") ||
+        !mysql_conn_exec(conn, "SET GLOBAL gtid_binlog_state='%s'", state) ||
+        !mysql_conn_exec(conn, "SET GLOBAL gtid_slave_pos='%s'", gtid) ||
+        !mysql_conn_exec(conn, "FLUSH LOCAL ENGINE LOGS"))
+        return OCF_FAIL(ocf, 1,
+                        "cannot set the GTID state of the copy to %s: %s",
+                        state, mysql_conn_error(conn));
+    if (mysql_backup_note_restore(ocf, gtid) != 0)
+        return 1;
+    error = mysql_user_begin(ocf, &user);
+    if (error == 0)
+        error = durable_flush(data.path);
+    as_user_end(&user);
+    if (error != 0)
+        ocf_reason(ocf, "cannot flush %s: %s", data.path, strerror(error));
+    return error;
+}
+
+/* MySQL keeps its GTIDs in a table, which the copy includes. */
 int mysql_copy_continue(const struct database *database,
                         struct mysql_conn *conn)
 {
     const struct ocf *ocf = database->ocf;
-    char gtid[MYSQL_GTID_BYTES] = "", note[POSITION_TEXT_BYTES] = "",
-         state[POSITION_TEXT_BYTES];
-    struct position position = {0}, older = {0};
+    const int rc = mysql_conn_is_mariadb(conn)
+                       ? set_gtid_state(ocf, conn)
+                       : mysql_myisam_check_clone(ocf, conn);
 
-    /* MySQL keeps its GTIDs in a table, which the copy includes. */
-    if (!mysql_conn_is_mariadb(conn))
-        return mysql_myisam_check_clone(ocf, conn) != 0 ||
-               mark_continued(ocf) != 0;
-
-    read_file(ocf, MYSQL_COPY_NOTE, note, sizeof note);
-    if (!mysql_position_parse("", note, &older) ||
-        !find_newest(ocf, conn, &older, &position)) {
-        ocf_reason(ocf,
-                   "cannot determine the GTID position of the copy (donor's "
-                   "state: %s)",
-                   note);
-        return 1;
-    }
-    mysql_position_newest(&position, gtid);
-    mysql_position_state(&position, state);
-    if (mysql_conn_exec(conn, "RESET MASTER") &&
-        mysql_conn_exec(conn, "SET GLOBAL gtid_binlog_state='%s'", state) &&
-        mysql_conn_exec(conn, "SET GLOBAL gtid_slave_pos='%s'", gtid) &&
-        mysql_conn_exec(conn, "FLUSH LOCAL ENGINE LOGS"))
-        return mysql_backup_note_restore(ocf, gtid) != 0 || flush(ocf) != 0 ||
-               mark_continued(ocf) != 0;
-    ocf_reason(ocf, "cannot set the GTID state of the copy to %s: %s", state,
-               mysql_conn_error(conn));
-    return 1;
+    return rc != 0 || mysql_paths_write(ocf, MYSQL_IN_DATA, COPIED, "") != 0 ||
+           mysql_paths_remove(ocf, MYSQL_IN_DATA, MYSQL_COPY_NOTE) != 0;
 }
 
 /* --- sending --- */
@@ -477,26 +409,23 @@ static bool primary_runs(struct mysql_conn *conn)
 int mysql_copy_send(const struct database *database, struct mysql_conn *conn,
                     const char *node, const char *ticket)
 {
+    const struct ocf *ocf = database->ocf;
     const char *key = strchr(ticket, ':');
     char port[16], state[POSITION_TEXT_BYTES], login[MYSQL_PATH_BYTES],
         key_file[MYSQL_PATH_BYTES];
 
-    if (key == NULL || mysql_paths_share(database->ocf, KEY, key + 1) != 0 ||
+    if (key == NULL || mysql_paths_share(ocf, KEY, key + 1) != 0 ||
         !mysql_conn_exec(conn, "SELECT @@gtid_binlog_state AS s"))
         return 1;
     snprintf(port, sizeof port, "%.*s", (int)(key - ticket), ticket);
     snprintf(state, sizeof state, "%s", mysql_conn_text(conn, "s"));
-    mysql_paths_file(database->ocf, MYSQL_IN_RUN, MYSQL_LOGIN_OPTIONS, login);
-    mysql_paths_file(database->ocf, MYSQL_IN_RUN, KEY, key_file);
-    const char *const arguments[] = {ocf_text(database->ocf, MYSQL_SOCKET),
-                                     database_address(database, node),
-                                     port,
-                                     key_file,
-                                     state,
-                                     login,
-                                     ocf_text(database->ocf, MYSQL_CONFIG),
-                                     mysql_paths_datadir(database->ocf),
-                                     primary_runs(conn) ? "1" : "0",
-                                     NULL};
-    return run_script(database->ocf, "send", arguments) == OCF_SUCCESS ? 0 : 1;
+    mysql_paths_file(ocf, MYSQL_IN_RUN, MYSQL_LOGIN_OPTIONS, login);
+    mysql_paths_file(ocf, MYSQL_IN_RUN, KEY, key_file);
+    return run_script(ocf, "send",
+                      ARGUMENTS(ocf_text(ocf, MYSQL_SOCKET),
+                                database_address(database, node), port,
+                                key_file, state, login,
+                                ocf_text(ocf, MYSQL_CONFIG),
+                                mysql_paths_datadir(ocf),
+                                primary_runs(conn) ? "1" : "0")) != OCF_SUCCESS;
 }

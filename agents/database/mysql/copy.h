@@ -15,10 +15,9 @@
  *
  *   A MySQL donor sends its data itself (CLONE INSTANCE). The recipient cannot be the server
  *   whose data directory holds the copy, so `receive` starts a second, empty server without
- *   networking for that (clone.h).
+ *   networking for that (copy_input.h).
  *
- *   A copy in progress is in DATADIR/.hotwarm-copy. An interrupted copy starts over. An
- *   interrupted swap is completed by the next start.
+ *   An interrupted copy starts over. An interrupted swap is completed by the next start.
  *
  * INVARIANTS (tests/ocf/run-mysql-copy)
  *   Logs in other directories are replaced too. The node's certificates, keys and persisted
@@ -33,8 +32,7 @@
 #include "agents/database/mysql/session.h"
 
 #define MYSQL_COPY_DIRECTORY ".hotwarm-copy"
-#define MYSQL_COPY_KEPT                                                        \
-    ".hotwarm-kept" /* the data that the last copy replaced */
+#define MYSQL_COPY_KEPT ".hotwarm-kept"
 
 /* Starts or checks the copy. Returns EINPROGRESS while it runs, and 0 when it has replaced the
  * data: the server is then stopped. ENOSPC: the server is stopped, and its data were deleted to

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "agents/database/mysql/paths.h"
-#include "agents/database/support/smallfile.h"
 
 static const char MARKER[] = "hotwarm.following";
 static const char UNAPPLIED[] = " unapplied";
@@ -47,8 +46,7 @@ static bool has_crashed(struct mysql_conn *conn, const char *marked_boot)
 
     read_boot(boot);
     return marked_boot[0] != '\0' && strcmp(marked_boot, boot) != 0 &&
-           mysql_conn_exec(conn, "SELECT @@sync_relay_log AS relay") &&
-           mysql_conn_number(conn, "relay") != 1;
+           mysql_conn_count(conn, "SELECT @@sync_relay_log<>1") != 0;
 }
 
 bool mysql_crash_marker_is_truncated(const struct ocf *ocf,

@@ -78,23 +78,6 @@ static const char *const plain_settings[] = {
     "license",         "ignore_db_dirs",
     "plugin_maturity", NULL};
 
-static void add_option(struct settings *settings, const char *word)
-{
-    char *copy = strdup(word), *option = copy, *value;
-
-    if (copy == NULL)
-        abort();
-    value = strchr(option, '=');
-    if (value != NULL)
-        *value++ = '\0';
-    for (char *at = option; (at = strchr(at, '-')) != NULL; at++)
-        *at = '_';
-    if (strncmp(option, "loose_", 6) == 0)
-        option += 6;
-    settings_add_configured(settings, option, value != NULL ? value : "ON");
-    free(copy);
-}
-
 static void add_files(const struct ocf *ocf, struct settings *settings)
 {
     const struct mysql_config *config = mysql_config_read(ocf, DETAILS_WAIT_MS);
@@ -105,8 +88,14 @@ static void add_files(const struct ocf *ocf, struct settings *settings)
         settings_add_invalid(settings, "the option files");
         return;
     }
-    for (size_t i = 0; i < config->options.count; i++)
-        add_option(settings, config->options.words[i]);
+    for (size_t i = 0; i < config->options.count; i++) {
+        char name[MYSQL_CONFIG_NAME_BYTES];
+        const char *value = mysql_config_split(config->options.words[i], name);
+
+        settings_add_configured(
+            settings, strncmp(name, "loose_", 6) == 0 ? name + 6 : name,
+            value != NULL ? value : "ON");
+    }
     settings->has_files = true;
 }
 
@@ -128,7 +117,7 @@ static void add_settings(struct mysql_conn *conn, struct details *details)
 
 static void add_statements(struct mysql_conn *conn, struct details *details)
 {
-    bool more = mysql_conn_exec(
+    mysql_conn_exec(
         conn,
         "SELECT id, time AS age, user AS account, db AS db_name, LEFT(info, "
         "1024) AS text FROM information_schema.processlist WHERE %s AND info "
@@ -136,9 +125,7 @@ static void add_statements(struct mysql_conn *conn, struct details *details)
         "NOT NULL AND time >= %d AND id <> CONNECTION_ID() ORDER BY time DESC "
         "LIMIT %d",
         MYSQL_CLIENTS_ALL, DETAILS_LONG_S, DETAILS_STATEMENTS);
-
-    for (; more && mysql_conn_number(conn, "id") != 0;
-         more = mysql_conn_next(conn))
+    for (; mysql_conn_number(conn, "id") != 0; mysql_conn_next(conn))
         details_add_statement(details,
                               &(struct details_statement){
                                   .id = mysql_conn_number(conn, "id"),

@@ -1,5 +1,6 @@
 #include "agents/database/mysql/disk_space.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,12 +11,10 @@
 #include <time.h>
 
 #include "agents/database/mysql/backup.h"
-#include "agents/database/mysql/dialect.h"
 #include "agents/database/mysql/login.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/user.h"
-#include "agents/database/support/smallfile.h"
 
 enum {
     /* After these times the donor is asked again: its data may have shrunk. */
@@ -62,11 +61,8 @@ static bool shares_a_term(const struct position *own,
                           const struct position *donor)
 {
     for (size_t i = 0; i < own->count; i++) {
-        const char *author = own->parts[i].author;
-
-        if (strtoull(author + strcspn(author, "-") + 1, NULL, 10) >=
-                MYSQL_GTID_ORIGIN_ID &&
-            position_find(donor, author) != NULL)
+        if (mysql_position_server_id(&own->parts[i]) >= MYSQL_GTID_ORIGIN_ID &&
+            position_find(donor, own->parts[i].author) != NULL)
             return true;
     }
     return false;
@@ -139,32 +135,29 @@ static const char *find_obstacle(const struct ocf *ocf, struct mysql_conn *conn,
     return NULL;
 }
 
-enum mysql_disk_space mysql_disk_space_check(const struct database *database,
-                                             struct mysql_conn *conn,
-                                             const char *source,
-                                             const char *copy,
-                                             char keep[MYSQL_PATH_BYTES])
+int mysql_disk_space_check(const struct mysql_session *session,
+                           const char *source, const struct smallfile_dir *dir,
+                           char keep[MYSQL_PATH_BYTES])
 {
-    const struct ocf *ocf = database->ocf;
-    const struct smallfile_dir dir = mysql_user_dir(ocf, copy);
+    const struct ocf *ocf = session->ocf;
     const bool in_place = ocf_number(ocf, MYSQL_COPY_IN_PLACE) != 0;
     char text[DRIVER_TROUBLE_BYTES], advice[DRIVER_TROUBLE_BYTES / 2];
     struct needs needs;
 
-    if (!read_needs(&dir, &needs) || needs.free_mb >= needs.copy_mb)
-        return MYSQL_DISK_SPACE_TRY;
+    if (!read_needs(dir, &needs) || needs.free_mb >= needs.copy_mb)
+        return 0;
     /* Only the first monitor after the donor's report acts on it. */
-    if (smallfile_read_line(&dir, "refused", text, sizeof text)) {
+    if (smallfile_read_line(dir, "refused", text, sizeof text)) {
         if (needs.age_s >= (in_place ? ASK_AGAIN_IN_PLACE_S : ASK_AGAIN_S))
-            return MYSQL_DISK_SPACE_TRY;
+            return 0;
     } else {
-        const char *obstacle = find_obstacle(ocf, conn, &needs, keep);
+        const char *obstacle = find_obstacle(ocf, session->conn, &needs, keep);
 
         if (obstacle == NULL && in_place) {
             if (needs.age_s > FRESH_S &&
                 needs.age_s > 2 * (time_t)ocf_meta("interval", 0) / 1000)
-                return MYSQL_DISK_SPACE_TRY;
-            if (answers(database, source))
+                return 0;
+            if (answers(session->database, source))
                 return MYSQL_DISK_SPACE_DELETE;
             obstacle = "the old data stay while the primary does not answer";
         }
@@ -180,8 +173,8 @@ enum mysql_disk_space mysql_disk_space_check(const struct database *database,
                  needs.copy_mb, mysql_paths_datadir(ocf), needs.free_mb,
                  advice);
         ocf_log(ocf, LOG_WARNING, "%s", text);
-        smallfile_write(&dir, "refused", text);
+        smallfile_write(dir, "refused", text);
     }
-    database_trouble(database, "%s", text);
-    return MYSQL_DISK_SPACE_WAIT;
+    database_trouble(session->database, "%s", text);
+    return EINPROGRESS;
 }

@@ -16,21 +16,16 @@
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_DISK_SPACE_H
 #define HOTWARM_AGENTS_DATABASE_MYSQL_DISK_SPACE_H
 
-#include "agents/database/driver.h"
-#include "agents/database/mysql/conn.h"
 #include "agents/database/mysql/paths.h"
+#include "agents/database/mysql/session.h"
 
-enum mysql_disk_space {
-    MYSQL_DISK_SPACE_TRY = 0, /* start or continue the copy */
-    MYSQL_DISK_SPACE_WAIT,    /* database_trouble says what to do */
-    MYSQL_DISK_SPACE_DELETE /* but keep the binary logs from `keep` on; "": none */
-};
+enum { MYSQL_DISK_SPACE_DELETE = -2 }; /* no error may be mistaken for it */
 
-/* `source` is the node that has the database, `copy` the path of the script's directory. */
-enum mysql_disk_space mysql_disk_space_check(const struct database *database,
-                                             struct mysql_conn *conn,
-                                             const char *source,
-                                             const char *copy,
-                                             char keep[MYSQL_PATH_BYTES]);
+/* `source` is the node that has the database, `dir` the script's directory. 0: start or continue
+ * the copy. EINPROGRESS: wait; database_trouble says what to do. MYSQL_DISK_SPACE_DELETE: delete
+ * the data, but keep the binary logs from `keep` on; "": none. */
+int mysql_disk_space_check(const struct mysql_session *session,
+                           const char *source, const struct smallfile_dir *dir,
+                           char keep[MYSQL_PATH_BYTES]);
 
 #endif

@@ -24,7 +24,6 @@
 #include "agents/database/mysql/source.h"
 #include "agents/database/mysql/start.h"
 #include "agents/database/mysql/status.h"
-#include "agents/database/mysql/stop_replica.h"
 #include "agents/database/mysql/sync.h"
 #include "agents/database/mysql/tail.h"
 #include "agents/database/support/budget.h"
@@ -82,7 +81,7 @@ static int apply_relay_log(struct mysql_session *session)
     /* The error that stopped the SQL thread, such as a full disk, may be gone. */
     if ((mysql_source_is_stopped(conn, "SQL") &&
          !mysql_conn_exec(conn, "START %s SQL_THREAD", dialect->standby)) ||
-        !mysql_stop_replica(session, "IO_THREAD"))
+        !mysql_source_stop(session->ocf, conn, "IO_THREAD"))
         return 1;
     while (mysql_source_query(conn)) {
         if (dialect->has_applied(conn,
@@ -110,6 +109,7 @@ static int stop_replication(struct mysql_session *session)
     struct mysql_conn *conn = session->conn;
     const struct ocf *ocf = session->ocf;
     const char *standby = session->dialect->standby;
+    const bool followed = mysql_crash_marker_exists(ocf);
     bool resumed;
     int rc = 0;
 
@@ -119,26 +119,24 @@ static int stop_replication(struct mysql_session *session)
         return 0;
     if (mysql_errant_note_filter(ocf, conn) != 0)
         return 1;
-    resumed = mysql_conn_is_mariadb(conn) && mysql_crash_marker_exists(ocf) &&
+    resumed = mysql_conn_is_mariadb(conn) && followed &&
               mysql_source_is_stopped(conn, "SQL");
     if (resumed && mysql_errant_resume(ocf, conn) != 0)
         return mysql_session_fail(
             session, "cannot compare gtid_binlog_pos with gtid_slave_pos");
-    if (mysql_crash_marker_exists(ocf))
+    if (followed)
         rc = apply_relay_log(session);
     if (rc == EINPROGRESS)
         return rc;
-    if (!mysql_stop_replica(session, ""))
+    if (!mysql_source_stop(ocf, conn, ""))
         return mysql_session_fail(session, "cannot stop replication");
     /* The crash marker then stays, so that no promotion relies on this node's position. */
     if (rc != 0)
         ocf_log(ocf, LOG_WARNING, "part of the relay log cannot be applied");
-    if (mysql_crash_marker_exists(ocf) && !resumed &&
-        mysql_errant_stop(ocf, conn) != 0)
+    if (followed && !resumed && mysql_errant_stop(ocf, conn) != 0)
         return mysql_session_fail(session,
                                   "cannot look for errant transactions");
-    if (mysql_crash_marker_exists(ocf) &&
-        mysql_crash_marker_end(ocf, conn, rc == 0) != 0)
+    if (followed && mysql_crash_marker_end(ocf, conn, rc == 0) != 0)
         return 1;
     if (rc == 0 && !mysql_conn_exec(conn, "RESET %s ALL", standby))
         return mysql_session_fail(session, "cannot reset replication");
@@ -240,10 +238,10 @@ static int await_position(struct mysql_session *session,
                           const struct position *until)
 {
     const uint64_t connected = ocf_now_ms() + CONNECT_MS;
-    struct driver_status status;
 
     do {
-        status = (struct driver_status){.writable = false};
+        struct driver_status status = {.writable = false};
+
         if (mysql_status_read(session, &status) != 0)
             return 1;
         if (position_has(&status.position, until))
@@ -264,13 +262,12 @@ static int fetch_from(struct mysql_session *session, const char *node,
 
     if (rc != 0)
         return rc;
-    if (mysql_source_filter(session->conn) != NULL) {
-        ocf_reason(session->ocf,
-                   "the replication filter %s skips writes: remove it from the "
-                   "configuration",
-                   mysql_source_filter(session->conn));
-        return 1;
-    }
+    if (mysql_source_filter(session->conn) != NULL)
+        return OCF_FAIL(
+            session->ocf, 1,
+            "the replication filter %s skips writes: remove it from the "
+            "configuration",
+            mysql_source_filter(session->conn));
     truncated = mysql_crash_marker_exists(session->ocf);
     if (!truncated && mysql_crash_marker_fetch(session->ocf) != 0)
         return 1;
@@ -294,7 +291,7 @@ static int fetch_from(struct mysql_session *session, const char *node,
 }
 
 /* Gives the data a position that no other node has. With the baseline before it, they are
- * reported as foreign. */
+ * reported as foreign. ENODATA: that has settled the claim. */
 static int set_apart(struct mysql_session *session)
 {
     const struct database *database = session->database;
@@ -304,7 +301,7 @@ static int set_apart(struct mysql_session *session)
         !mysql_adoption_set_apart(database, session->conn) ||
         !mysql_read_only_hold(database, session->conn))
         return mysql_session_fail(session, "cannot write to the binary log");
-    return 0;
+    return mysql_former_replica_forget(session->ocf) != 0 ? 1 : ENODATA;
 }
 
 /* Before a former replica first replicates, from `node`. Returns as `fetch` does; ENODATA: it
@@ -314,23 +311,16 @@ static int settle_claim(struct mysql_session *session, const char *node,
 {
     char source[RECORD_NAME_BYTES];
     struct position until;
-    int rc = 0;
+    int rc;
 
     if (!mysql_former_replica_has_claim(session->ocf))
         return 0;
-    switch (mysql_former_replica_verify(session->database, session->conn, node,
-                                        patient, source, &until)) {
-    case MYSQL_CLAIM_OPEN:
-        return EBUSY;
-    case MYSQL_CLAIM_REFUTED:
-        rc = set_apart(session);
-        if (rc != 0)
-            return rc;
-        return mysql_former_replica_forget(session->ocf) != 0 ? 1 : ENODATA;
-    case MYSQL_CLAIM_CONFIRMED:
-        if (until.count > 0)
-            rc = fetch_from(session, source, &until);
-    }
+    rc = mysql_former_replica_verify(session->database, session->conn, node,
+                                     patient, source, &until);
+    if (rc != 0)
+        return rc == ENODATA ? set_apart(session) : rc;
+    if (until.count > 0)
+        rc = fetch_from(session, source, &until);
     if (rc == 0)
         return mysql_former_replica_forget(session->ocf);
     return rc == EINPROGRESS

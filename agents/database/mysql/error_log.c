@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-#include "agents/common/argv.h"
 #include "agents/common/launch.h"
 #include "agents/common/paths.h"
 #include "agents/common/program.h"
@@ -13,7 +12,6 @@
 
 enum { READ_MS = 2000 };
 
-/* In the run directory: the log's size. */
 static const char MARK[] = "log-size";
 
 /* False if the server logs to the journal, or chooses the file's name itself. */
@@ -48,22 +46,18 @@ void mysql_error_log_explain(const struct ocf *ocf)
 {
     char path[MYSQL_PATH_BYTES], size[32];
     struct program_seen program;
-    struct argv argv = {0};
     struct launch launch;
 
     program_look(ocf, &program);
     if (!program_has_ended(&program) || !find_log(ocf, path) ||
         !mysql_paths_read(ocf, MYSQL_IN_RUN, MARK, size, sizeof size))
         return;
-    argv_add(&argv, "%s", paths_libexec("hotwarm-mariadb-copy"));
-    argv_add(&argv, "explain");
-    argv_add(&argv, "%s", path);
-    argv_add(&argv, "%s", size);
-    if (launch_start_as(&launch, argv.words, mysql_user_id(ocf), -1) == 0) {
+    char *const argv[] = {(char *)paths_libexec("hotwarm-mariadb-copy"),
+                          (char *)"explain", path, size, NULL};
+    if (launch_start_as(&launch, argv, mysql_user_id(ocf), -1) == 0) {
         launch_poll(&launch, READ_MS);
         launch_end(&launch);
         if (launch.ended && launch.status == 0 && launch.len > 0)
             ocf_reason(ocf, "the server has ended: %s", launch.line);
     }
-    argv_free(&argv);
 }

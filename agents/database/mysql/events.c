@@ -142,18 +142,15 @@ bool mysql_events_pause(const struct ocf *ocf, struct mysql_conn *conn)
 static void log_undecided(const struct ocf *ocf, struct mysql_conn *conn,
                           const char *from)
 {
-    if (!mysql_conn_exec(conn,
-                         "SELECT CONCAT(event_schema, '.', event_name) AS "
-                         "event FROM %s NOT " DECIDED,
-                         from) ||
-        *mysql_conn_text(conn, "event") == '\0')
-        return;
-    do {
+    mysql_conn_exec(conn,
+                    "SELECT CONCAT(event_schema, '.', event_name) AS "
+                    "event FROM %s NOT " DECIDED,
+                    from);
+    for (; *mysql_conn_text(conn, "event") != '\0'; mysql_conn_next(conn))
         ocf_log(ocf, LOG_WARNING,
                 "a scheduled event stays disabled, because its state on the "
                 "last primary is unknown. To run it: ALTER EVENT %s ENABLE",
                 mysql_conn_text(conn, "event"));
-    } while (mysql_conn_next(conn));
 }
 
 bool mysql_events_resume(const struct database *database,

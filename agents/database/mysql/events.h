@@ -22,7 +22,6 @@
 #include "agents/database/driver.h"
 #include "agents/database/mysql/conn.h"
 
-/* Exists in the run directory while the agent keeps the event scheduler off. */
 #define MYSQL_EVENTS_PAUSED "events-paused"
 
 /* Lists the events of a server that is new to the cluster, in its binary log. */

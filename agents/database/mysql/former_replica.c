@@ -1,5 +1,6 @@
 #include "agents/database/mysql/former_replica.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <netdb.h>
 #include <stdio.h>
@@ -21,6 +22,7 @@ static const char CLAIM[] = "hotwarm.replica";
 struct claim {
     char source[RECORD_NAME_BYTES], gtid[64];
     char offset[24], file[MYSQL_PATH_BYTES];
+    bool logged; /* the source's binary log has that GTID at that offset */
 };
 
 bool mysql_former_replica_has_claim(const struct ocf *ocf)
@@ -80,15 +82,6 @@ static const struct node *find_node(const struct nodes *nodes, const char *host)
     return NULL;
 }
 
-static bool is_set_otherwise(const struct ocf *ocf, const char *option,
-                             const char *harmless)
-{
-    char value[MYSQL_PATH_BYTES];
-
-    return mysql_paths_option(ocf, option, value) && value[0] != '\0' &&
-           strcasecmp(value, harmless) != 0;
-}
-
 /* The name of a setting that lets replication skip writes, or NULL. Needs the row of
  * SHOW ALL SLAVES STATUS. */
 static const char *find_skipping(const struct ocf *ocf,
@@ -97,28 +90,23 @@ static const char *find_skipping(const struct ocf *ocf,
     static const char *const columns[] = {"replicate_do_domain_ids",
                                           "replicate_ignore_domain_ids",
                                           "replicate_ignore_server_ids"};
+    /* Each with its harmless value. */
+    static const char *const options[][2] = {
+        {"slave_skip_errors", "OFF"},
+        {"slave_exec_mode", "STRICT"},
+        {"replicate_events_marked_for_skip", "REPLICATE"}};
+    char value[MYSQL_PATH_BYTES];
 
     for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++) {
         if (*mysql_conn_text(conn, columns[i]) != '\0')
             return columns[i] + strlen("replicate_");
     }
-    if (is_set_otherwise(ocf, "slave[-_]skip[-_]errors", "OFF"))
-        return "slave_skip_errors";
-    if (is_set_otherwise(ocf, "slave[-_]exec[-_]mode", "STRICT"))
-        return "slave_exec_mode";
-    if (is_set_otherwise(ocf, "replicate[-_]events[-_]marked[-_]for[-_]skip",
-                         "REPLICATE"))
-        return "replicate_events_marked_for_skip";
+    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
+        if (mysql_paths_option(ocf, options[i][0], value) && value[0] != '\0' &&
+            strcasecmp(value, options[i][1]) != 0)
+            return options[i][0];
+    }
     return mysql_source_filter(conn);
-}
-
-/* In a ring of two, the writing server also has a source, and gets its own GTIDs back. */
-static bool is_own(const struct ocf *ocf, const struct position *applied)
-{
-    char id[MYSQL_PATH_BYTES];
-
-    return mysql_paths_option(ocf, "server[-_]id", id) &&
-           strcmp(strchr(applied->parts[0].author, '-') + 1, id) == 0;
 }
 
 /* Why the GTIDs in the current row are not those of a replica; or NULL. */
@@ -127,6 +115,7 @@ static const char *judge_gtids(const struct ocf *ocf,
 {
     const char *logged = mysql_conn_text(conn, "logged"),
                *text = mysql_conn_text(conn, "applied");
+    char id[MYSQL_PATH_BYTES];
     struct position applied;
 
     if (!mysql_position_parse(text, "", &applied) ||
@@ -134,64 +123,58 @@ static const char *judge_gtids(const struct ocf *ocf,
         return "gtid_slave_pos has several domains";
     if (applied.count == 0)
         return "it has not replicated any write";
-    if ((*logged != '\0' && strcmp(logged, text) != 0) || is_own(ocf, &applied))
+    /* In a ring of two, the writing server also has a source, and gets its own GTIDs back. */
+    if ((*logged != '\0' && strcmp(logged, text) != 0) ||
+        (mysql_paths_option(ocf, "server_id", id) &&
+         strcmp(strchr(applied.parts[0].author, '-') + 1, id) == 0))
         return "it has writes of its own";
     return NULL;
-}
-
-/* Sets `why` to "" if the server qualifies. Needs the first row of SHOW ALL SLAVES STATUS. */
-static bool examine(const struct database *database, struct mysql_conn *conn,
-                    struct claim *claim, char why[DRIVER_TROUBLE_BYTES])
-{
-    const char *host = mysql_source_host(conn), *fault;
-    const struct node *node = find_node(&database->links, host);
-    const char *setting = find_skipping(database->ocf, conn);
-
-    snprintf(claim->source, sizeof claim->source, "%.*s", RECORD_NAME_BYTES - 1,
-             node != NULL ? node->name : host);
-    snprintf(claim->file, sizeof claim->file, "%s",
-             mysql_conn_text(conn, "Relay_Master_Log_File"));
-    snprintf(claim->offset, sizeof claim->offset, "%" PRIu64,
-             mysql_conn_number(conn, "Exec_Master_Log_Pos"));
-    if (setting != NULL) {
-        snprintf(why, DRIVER_TROUBLE_BYTES, "%s skips writes", setting);
-        return true;
-    }
-    if (node == NULL || node->id == database->self_id)
-        fault = "its source is not another node of this cluster";
-    else if (mysql_conn_next(conn))
-        fault = "it has several sources";
-    else if (!mysql_conn_exec(conn, "SELECT @@gtid_binlog_pos AS logged, "
-                                    "@@gtid_slave_pos AS applied"))
-        return false;
-    else
-        fault = judge_gtids(database->ocf, conn);
-    snprintf(claim->gtid, sizeof claim->gtid, "%s",
-             mysql_conn_text(conn, "applied"));
-    snprintf(why, DRIVER_TROUBLE_BYTES, "%s", fault != NULL ? fault : "");
-    return true;
 }
 
 bool mysql_former_replica_claim(const struct database *database,
                                 struct mysql_conn *conn, bool *claimed)
 {
-    char why[DRIVER_TROUBLE_BYTES], text[CLAIM_BYTES];
+    const struct ocf *ocf = database->ocf;
+    char text[CLAIM_BYTES];
+    const struct node *node;
     struct claim claim;
+    const char *why;
 
     *claimed = false;
     if (!mysql_conn_exec(conn, "SHOW ALL SLAVES STATUS"))
         return false;
     if (*mysql_source_host(conn) == '\0')
         return true;
-    if (!examine(database, conn, &claim, why))
+    node = find_node(&database->links, mysql_source_host(conn));
+    snprintf(claim.source, sizeof claim.source, "%.*s", RECORD_NAME_BYTES - 1,
+             node != NULL ? node->name : mysql_source_host(conn));
+    snprintf(claim.file, sizeof claim.file, "%s",
+             mysql_conn_text(conn, "Relay_Master_Log_File"));
+    snprintf(claim.offset, sizeof claim.offset, "%" PRIu64,
+             mysql_conn_number(conn, "Exec_Master_Log_Pos"));
+    why = find_skipping(ocf, conn);
+    if (why != NULL) {
+        snprintf(text, sizeof text, "%s skips writes", why);
+        why = text;
+    } else if (node == NULL || node->id == database->self_id) {
+        why = "its source is not another node of this cluster";
+    } else if (mysql_conn_next(conn)) {
+        why = "it has several sources";
+    } else if (mysql_conn_exec(conn, "SELECT @@gtid_binlog_pos AS logged, "
+                                     "@@gtid_slave_pos AS applied")) {
+        why = judge_gtids(ocf, conn);
+    } else {
         return false;
-    if (why[0] != '\0') {
-        log_refusal(database->ocf, claim.source, why);
+    }
+    if (why != NULL) {
+        log_refusal(ocf, claim.source, why);
         return true;
     }
+    snprintf(claim.gtid, sizeof claim.gtid, "%s",
+             mysql_conn_text(conn, "applied"));
     snprintf(text, sizeof text, "%s %s %s %s\n", claim.source, claim.gtid,
              claim.offset, claim.file);
-    if (mysql_paths_write(database->ocf, MYSQL_IN_DATA, CLAIM, text) != 0) {
+    if (mysql_paths_write(ocf, MYSQL_IN_DATA, CLAIM, text) != 0) {
         mysql_conn_set_error(conn, "cannot write hotwarm.replica");
         return false;
     }
@@ -213,21 +196,11 @@ int mysql_former_replica_drop_name(const struct ocf *ocf,
               mysql_conn_quote(conn,
                                mysql_conn_text(conn, "Connection_name"))))))
         return 0;
-    ocf_reason(ocf, "cannot reset replication: %s", mysql_conn_error(conn));
-    return 1;
+    return OCF_FAIL(ocf, 1, "cannot reset replication: %s",
+                    mysql_conn_error(conn));
 }
 
 /* --- its proof --- */
-
-static bool read_claim(const struct ocf *ocf, struct claim *claim)
-{
-    char text[CLAIM_BYTES];
-
-    *claim = (struct claim){.source = ""};
-    return mysql_paths_read(ocf, MYSQL_IN_DATA, CLAIM, text, sizeof text) &&
-           sscanf(text, "%127s %63s %20[0-9] %511[^\n]", claim->source,
-                  claim->gtid, claim->offset, claim->file) == 4;
-}
 
 /* Logs in as a standby does. On failure, returns NULL and fills in `failure`. */
 static struct mysql_conn *open_node(const struct database *database,
@@ -258,20 +231,14 @@ static struct mysql_conn *open_node(const struct database *database,
                : conn;
 }
 
-struct answer {
-    struct position position;
-    bool
-        has_claim; /* its binary log has the claim's GTID at the claim's offset */
-};
-
 static bool ask(const struct database *database, struct mysql_conn *own,
-                const char *node, const struct claim *claim,
-                struct answer *answer)
+                const char *node, struct claim *claim,
+                struct position *position)
 {
     struct mysql_conn_failure failure = {.refusal = 0};
     struct mysql_conn *conn = open_node(database, own, node, &failure);
     bool ok = conn != NULL && mysql_dialect_state(conn) &&
-              mysql_dialect_position(conn, &answer->position);
+              mysql_dialect_position(conn, position);
 
     /* The source reads its log file up to that offset, which can take a while. */
     if (ok && claim != NULL) {
@@ -279,8 +246,7 @@ static bool ask(const struct database *database, struct mysql_conn *own,
         ok =
             mysql_conn_exec(conn, "SELECT BINLOG_GTID_POS(%s, %s) AS gtid",
                             mysql_conn_quote(conn, claim->file), claim->offset);
-        answer->has_claim =
-            strcmp(mysql_conn_text(conn, "gtid"), claim->gtid) == 0;
+        claim->logged = strcmp(mysql_conn_text(conn, "gtid"), claim->gtid) == 0;
     }
     if (!ok)
         database_trouble(
@@ -291,18 +257,18 @@ static bool ask(const struct database *database, struct mysql_conn *own,
 }
 
 /* Why the source's answer refutes the claim; or NULL. */
-static const char *judge_answer(const struct answer *answer,
+static const char *judge_answer(const struct claim *claim,
+                                const struct position *source,
                                 const struct position *own)
 {
-    if (!answer->has_claim)
+    if (!claim->logged)
         return "the source's binary log does not have its position";
     for (size_t i = 0; i < own->count; i++) {
-        if (position_last(&answer->position, own->parts[i].author) <
-            own->parts[i].last)
+        if (position_last(source, own->parts[i].author) < own->parts[i].last)
             return "it has writes of its own";
     }
-    for (size_t i = 0; i < answer->position.count; i++) {
-        if (mysql_position_server_id(&answer->position.parts[i]) ==
+    for (size_t i = 0; i < source->count; i++) {
+        if (mysql_position_server_id(&source->parts[i]) ==
             MYSQL_GTID_UNLOGGED_ID)
             return "the source's binary log left out databases";
     }
@@ -316,46 +282,41 @@ static bool is_unique(const struct position *position)
            mysql_position_server_id(&position->parts[0]) > MYSQL_GTID_ORIGIN_ID;
 }
 
-enum mysql_claim mysql_former_replica_verify(const struct database *database,
-                                             struct mysql_conn *conn,
-                                             const char *node, bool patient,
-                                             char source[RECORD_NAME_BYTES],
-                                             struct position *until)
+int mysql_former_replica_verify(const struct database *database,
+                                struct mysql_conn *conn, const char *node,
+                                bool patient, char source[RECORD_NAME_BYTES],
+                                struct position *until)
 {
-    struct answer old = {.has_claim = false}, new = old;
-    const char *why = NULL;
-    struct position own;
-    struct claim claim;
+    struct claim claim = {.source = ""};
+    struct position own, old, new;
+    char text[CLAIM_BYTES];
+    const char *why;
 
     until->count = 0;
-    if (!read_claim(database->ocf, &claim)) {
+    mysql_paths_read(database->ocf, MYSQL_IN_DATA, CLAIM, text, sizeof text);
+    if (sscanf(text, "%127s %63s %20[0-9] %511[^\n]", claim.source, claim.gtid,
+               claim.offset, claim.file) != 4)
         why = "the source's binary log position is unknown";
-    } else if (!mysql_dialect_state(conn) ||
-               !mysql_dialect_position(conn, &own)) {
-        database_trouble(database, "cannot query the server: %s",
-                         mysql_conn_error(conn));
-        return MYSQL_CLAIM_OPEN;
-    } else if (!ask(database, conn, claim.source, &claim, &old)) {
-        return MYSQL_CLAIM_OPEN;
-    } else {
-        why = judge_answer(&old, &own);
-    }
+    else if (!mysql_dialect_state(conn) || !mysql_dialect_position(conn, &own))
+        return database_trouble(database, "cannot query the server: %s",
+                                mysql_conn_error(conn));
+    else if (!ask(database, conn, claim.source, &claim, &old))
+        return EBUSY;
+    else
+        why = judge_answer(&claim, &old, &own);
     if (why == NULL && strcasecmp(claim.source, node) != 0) {
-        if (patient && !is_unique(&old.position)) {
-            database_trouble(database, "its former source %s must catch up",
-                             claim.source);
-            return MYSQL_CLAIM_OPEN;
-        }
+        if (patient && !is_unique(&old))
+            return database_trouble(
+                database, "its former source %s must catch up", claim.source);
         if (!ask(database, conn, node, NULL, &new))
-            return MYSQL_CLAIM_OPEN;
-        if (!is_unique(&old.position) ||
-            !position_has(&new.position, &old.position))
+            return EBUSY;
+        if (!is_unique(&old) || !position_has(&new, &old))
             why = "the source has other data than the database";
         memcpy(source, claim.source, RECORD_NAME_BYTES);
-        *until = old.position;
+        *until = old;
     }
     if (why == NULL)
-        return MYSQL_CLAIM_CONFIRMED;
+        return 0;
     log_refusal(database->ocf, claim.source, why);
-    return MYSQL_CLAIM_REFUTED;
+    return ENODATA;
 }

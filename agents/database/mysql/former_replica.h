@@ -10,8 +10,6 @@
  *       GTID;
  *     - the source has every write in this server's binary log.
  *
- *   Meanwhile DATADIR/hotwarm.replica holds "NODE GTID OFFSET FILE".
- *
  * INVARIANTS (tests/ocf/run-mysql-takeover)
  *   A server whose claim is not confirmed receives no writes, and is not replaced unasked.
  *
@@ -36,21 +34,14 @@ int mysql_former_replica_drop_name(const struct ocf *ocf,
 
 bool mysql_former_replica_has_claim(const struct ocf *ocf);
 
-enum mysql_claim {
-    MYSQL_CLAIM_CONFIRMED,
-    MYSQL_CLAIM_REFUTED, /* the reason is logged */
-    MYSQL_CLAIM_OPEN     /* ask again later; see database_trouble */
-};
-
 /* Asks whether this server may continue from `node`. If `node` is not its former source, the
  * log there may begin too late: the server must then first fetch up to `until` from `source`.
  * Otherwise `until` is empty. `patient`: a source that is a former replica itself may still
- * catch up. */
-enum mysql_claim mysql_former_replica_verify(const struct database *database,
-                                             struct mysql_conn *conn,
-                                             const char *node, bool patient,
-                                             char source[RECORD_NAME_BYTES],
-                                             struct position *until);
+ * catch up. 0: confirmed. ENODATA: refuted, and the reason is logged. EBUSY: as in driver.h. */
+int mysql_former_replica_verify(const struct database *database,
+                                struct mysql_conn *conn, const char *node,
+                                bool patient, char source[RECORD_NAME_BYTES],
+                                struct position *until);
 
 /* The claim is settled. Returns 0, or fails with a reason. */
 int mysql_former_replica_forget(const struct ocf *ocf);

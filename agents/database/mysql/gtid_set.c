@@ -1,5 +1,6 @@
 #include "agents/database/mysql/gtid_set.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -39,42 +40,27 @@ struct stream {
 
 struct set {
     struct stream *streams; /* by rank, highest first */
-    size_t count;
+    size_t count, of_kind[IMPORT_MARK + 1];
     /* Of all but the marks. */
     uint64_t digest, writes;
-    bool has_gaps, has_promoted;
+    bool has_gaps;
     /* Of the UUIDs that were never promoted. */
     uint64_t unpromoted_digest, unpromoted;
 };
 
 /* --- parsing --- */
 
-static bool parse_number(const char **text, uint64_t *number)
-{
-    char *end;
-
-    if (**text < '0' || **text > '9')
-        return false;
-    *number = strtoull(*text, &end, 10);
-    *text = end;
-    return true;
-}
-
 /* Parses ":1-5:7", up to a tag or the end of the UUID's element. */
 static bool parse_intervals(const char **text, struct stream *stream)
 {
-    uint64_t first;
+    while (**text == ':' && isdigit((unsigned char)(*text)[1])) {
+        char *end;
+        const uint64_t first = strtoull(*text + 1, &end, 10);
 
-    while (**text == ':' && (*text)[1] >= '0' && (*text)[1] <= '9') {
-        (*text)++;
-        if (!parse_number(text, &first))
+        if (*end == '-' && !isdigit((unsigned char)end[1]))
             return false;
-        stream->highest = first;
-        if (**text == '-') {
-            (*text)++;
-            if (!parse_number(text, &stream->highest))
-                return false;
-        }
+        stream->highest = *end == '-' ? strtoull(end + 1, &end, 10) : first;
+        *text = end;
         if (stream->count == 0)
             stream->last = stream->highest;
         stream->count += stream->highest - first + 1;
@@ -153,6 +139,7 @@ static void add_element(struct set *set, size_t count, const char *text,
     set->count += count;
     for (size_t i = 0; i < count; i++)
         classify(&streams[i], whole);
+    set->of_kind[streams->kind] += count;
     if (streams->kind != PROMOTED && streams->kind != UNPROMOTED)
         return;
     for (size_t i = 0; i < count; i++) {
@@ -162,10 +149,8 @@ static void add_element(struct set *set, size_t count, const char *text,
     while (end > text && strchr(", \n", end[-1]) != NULL)
         end--;
     set->digest = mysql_position_hash(set->digest, text, (size_t)(end - text));
-    if (streams->kind == PROMOTED) {
-        set->has_promoted = true;
+    if (streams->kind == PROMOTED)
         return;
-    }
     set->unpromoted++;
     set->unpromoted_digest =
         mysql_position_hash(set->unpromoted_digest, text, (size_t)(end - text));
@@ -220,20 +205,11 @@ uint64_t mysql_gtid_set_tagged(const char *set, const char *uuid)
     return count;
 }
 
-static size_t count_kind(const struct set *set, enum kind kind)
-{
-    size_t count = 0;
-
-    for (size_t i = 0; i < set->count; i++)
-        count += set->streams[i].kind == kind;
-    return count;
-}
-
 /* Whether `part`, a part of `set`, has a stream of that kind. */
 static bool has_kind(const char *part, const char *set, enum kind kind)
 {
     struct set read;
-    bool has = parse(part, set, &read) && count_kind(&read, kind) > 0;
+    bool has = parse(part, set, &read) && read.of_kind[kind] > 0;
 
     free(read.streams);
     return has;
@@ -266,65 +242,46 @@ uint64_t mysql_gtid_set_foreign_digest(const char *set)
 
 /* --- the position --- */
 
-static void name_part(const struct stream *stream, struct position_part *part)
-{
-    const char *id = stream->uuid + MARK_PREFIX_BYTES;
-
-    part->last = stream->last;
-    if (stream->kind == ORIGIN_MARK || stream->kind == IMPORT_MARK) {
-        snprintf(part->author, sizeof part->author, "%s%.4s%s",
-                 stream->kind == ORIGIN_MARK ? POSITION_SUBSET
-                                             : POSITION_IMPORT,
-                 id, id + 5);
-        part->last = stream->highest;
-    } else if (stream->tag != NULL) {
-        snprintf(part->author, sizeof part->author, "%s/%08" PRIx32,
-                 stream->uuid,
-                 (uint32_t)mysql_position_hash(MYSQL_POSITION_HASH, stream->tag,
-                                               stream->tag_len));
-    } else {
-        snprintf(part->author, sizeof part->author, "%s", stream->uuid);
-    }
-}
-
 /* Appends the first `most` streams of a kind. False: there are more. */
 static bool append_kind(const struct set *set, enum kind kind, size_t most,
                         struct position *position)
 {
     for (size_t i = 0; i < set->count; i++) {
-        struct position one = {.count = 1};
+        const struct stream *stream = &set->streams[i];
+        const char *id = stream->uuid + MARK_PREFIX_BYTES;
 
-        if (set->streams[i].kind != kind)
+        if (stream->kind != kind)
             continue;
         if (most-- == 0)
             return false;
-        name_part(&set->streams[i], one.parts);
-        position_extend(position, &one);
+        if (kind == ORIGIN_MARK || kind == IMPORT_MARK)
+            mysql_position_add(position, stream->highest, "%s%.4s%s",
+                               kind == ORIGIN_MARK ? POSITION_SUBSET
+                                                   : POSITION_IMPORT,
+                               id, id + 5);
+        else if (stream->tag != NULL)
+            mysql_position_add(
+                position, stream->last, "%s/%08" PRIx32, stream->uuid,
+                (uint32_t)mysql_position_hash(MYSQL_POSITION_HASH, stream->tag,
+                                              stream->tag_len));
+        else
+            mysql_position_add(position, stream->last, "%s", stream->uuid);
     }
     return true;
 }
 
-static void append_digest(struct position *position, const char *prefix,
-                          uint64_t digest, uint64_t number)
-{
-    struct position one = {.count = 1, .parts[0].last = number};
-
-    snprintf(one.parts[0].author, POSITION_AUTHOR_BYTES, "%s%016" PRIx64,
-             prefix, digest);
-    position_extend(position, &one);
-}
-
 static void describe(const struct set *set, struct position *position)
 {
-    const size_t unpromoted = count_kind(set, UNPROMOTED);
+    const size_t unpromoted = set->of_kind[UNPROMOTED];
     struct position digest = {0}, marks = {0};
     size_t room, promoted;
     bool exact = !set->has_gaps;
 
     /* Otherwise one of them would pass for the newest author. */
     if (unpromoted > 1 || (unpromoted == 1 && set->has_gaps))
-        append_digest(&digest, POSITION_SUBSET, set->unpromoted_digest,
-                      set->unpromoted);
+        mysql_position_add(&digest, set->unpromoted,
+                           POSITION_SUBSET "%016" PRIx64,
+                           set->unpromoted_digest);
     append_kind(set, IMPORT_MARK, IMPORTS, &marks);
     append_kind(set, ORIGIN_MARK, ORIGINS, &marks);
     position_extend(&marks, &digest);
@@ -336,8 +293,8 @@ static void describe(const struct set *set, struct position *position)
     position_extend(position, &digest);
     exact = append_kind(set, UNPROMOTED, room, position) && exact;
     position_extend(position, &marks);
-    append_digest(position, exact ? POSITION_EXACT : POSITION_INEXACT,
-                  set->digest, set->writes);
+    mysql_position_add(position, set->writes, "%s%016" PRIx64,
+                       exact ? POSITION_EXACT : POSITION_INEXACT, set->digest);
 }
 
 bool mysql_gtid_set_position(const char *set, struct position *position)
@@ -382,8 +339,9 @@ bool mysql_gtid_set_origin_mark(const char *set,
                                 char gtid[MYSQL_GTID_SET_MARK_BYTES])
 {
     struct set read;
-    bool needed = parse(set, set, &read) && read.unpromoted > 0 &&
-                  (!read.has_promoted || count_kind(&read, ORIGIN_MARK) == 0);
+    bool needed =
+        parse(set, set, &read) && read.unpromoted > 0 &&
+        (read.of_kind[PROMOTED] == 0 || read.of_kind[ORIGIN_MARK] == 0);
 
     if (needed) {
         print_mark(ORIGIN, read.unpromoted_digest, read.unpromoted, gtid);

@@ -21,6 +21,7 @@
  *
  * The transfer fails if the other node dies or is silent for too long.
  */
+#include <err.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <netdb.h>
@@ -36,8 +37,9 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
+
+#include "lib/now.h"
 
 enum {
     WAIT_MS = 90000, /* for the sender to connect */
@@ -63,34 +65,17 @@ struct connection {
     SSL *tls; /* NULL: plain TCP */
 };
 
-static int fail(const char *what)
-{
-    fprintf(stderr, "hotwarm-copy: %s: %s\n", what, strerror(errno));
-    return 1;
-}
-
 /* Writes the file atomically. */
-static bool write_file(const char *path, const char *text)
+static void write_file(const char *path, const char *text)
 {
     char other[4096];
-    FILE *file;
-    bool ok;
+    FILE *file = NULL;
 
-    if (snprintf(other, sizeof other, "%s.new", path) >= (int)sizeof other)
-        return false;
-    file = fopen(other, "we");
-    if (file == NULL)
-        return false;
-    ok = fprintf(file, "%s\n", text) > 0;
-    return fclose(file) == 0 && ok && rename(other, path) == 0;
-}
-
-static double monotonic_s(void)
-{
-    struct timespec clock;
-
-    clock_gettime(CLOCK_MONOTONIC, &clock);
-    return (double)clock.tv_sec + (double)clock.tv_nsec / 1e9;
+    if (snprintf(other, sizeof other, "%s.new", path) < (int)sizeof other)
+        file = fopen(other, "we");
+    if (file == NULL || fprintf(file, "%s\n", text) <= 0 || fclose(file) != 0 ||
+        rename(other, path) != 0)
+        err(1, "%s", path);
 }
 
 static bool set_timeouts(int fd, int receive_s)
@@ -204,7 +189,7 @@ static double read_rate(void)
 /* Time without data earns almost no credit, so that no burst follows a pause. */
 static void throttle_wait(struct throttle *throttle, size_t bytes)
 {
-    double now_s = monotonic_s();
+    const double now_s = (double)now_us() / 1e6;
 
     if (now_s >= throttle->read_s + 1) {
         throttle->rate = read_rate();
@@ -238,22 +223,24 @@ static int run(const struct connection *peer, int standard, char **command)
 {
     const bool input = standard == STDIN_FILENO;
     struct connection own = {.tls = NULL};
-    int ends[2], status = 0, code = 0;
+    int ends[2], status = 0, code;
     pid_t child;
 
     if (!set_timeouts(peer->fd, RECEIVE_SILENCE_S) ||
         pipe2(ends, O_CLOEXEC) != 0 || (child = fork()) < 0)
-        return fail("cannot use the connection");
+        err(1, "cannot use the connection");
     if (child == 0) {
         signal(SIGPIPE, SIG_DFL);
         if (dup2(ends[!input], standard) >= 0)
             execvp(command[0], command);
-        _exit(fail(command[0]));
+        warn("%s", command[0]);
+        _exit(1);
     }
     close(ends[!input]);
     own.fd = ends[input];
-    if (!(input ? pump(peer, &own) : pump(&own, peer)))
-        code = fail("the transfer failed");
+    code = !(input ? pump(peer, &own) : pump(&own, peer));
+    if (code != 0)
+        warn("the transfer failed");
     close(own.fd);
     return waitpid(child, &status, 0) == child && status == 0 ? code : 1;
 }
@@ -272,22 +259,21 @@ static int listen_anywhere(const char *port)
     if (fd < 0) {
         address.sin6_family = AF_INET;
         fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    } else if (setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off) !=
-               0) {
-        return -1;
     }
     if (fd < 0 ||
+        (address.sin6_family == AF_INET6 &&
+         setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off) != 0) ||
         setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0 ||
         bind(fd, (struct sockaddr *)&address, sizeof address) != 0 ||
         listen(fd, SOMAXCONN) != 0 || fcntl(fd, F_SETFL, O_NONBLOCK) != 0)
-        return -1;
+        err(1, "cannot listen on copy_port");
     return fd;
 }
 
 /* A connection that has not shown the key yet. It does not block. */
 struct caller {
     struct connection peer; /* fd -1: none */
-    double since_s;
+    uint64_t since_us;
     size_t len;
     char line[GREETING_BYTES];
 };
@@ -309,11 +295,11 @@ static void admit(struct caller *callers, int listener)
     if (fd < 0)
         return;
     for (size_t i = 0; i < CALLERS; i++) {
-        if (callers[i].since_s < oldest->since_s)
+        if (callers[i].since_us < oldest->since_us)
             oldest = &callers[i];
     }
     dismiss(oldest);
-    *oldest = (struct caller){.peer.fd = fd, .since_s = monotonic_s()};
+    *oldest = (struct caller){.peer.fd = fd, .since_us = now_us()};
 }
 
 /* After a read that returned -1. The handshake's answers fit into the socket's buffer. */
@@ -359,11 +345,11 @@ static const char *hear(struct caller *caller)
 static struct caller *await_sender(struct caller *callers, int listener,
                                    const char *port_file, const char **note)
 {
-    const double until_s = monotonic_s() + WAIT_MS / 1e3;
+    const uint64_t until_ms = now_ms() + WAIT_MS;
     struct pollfd polls[CALLERS + 1] = {
         [CALLERS] = {.fd = listener, .events = POLLIN}};
 
-    while (monotonic_s() < until_s && access(port_file, F_OK) == 0) {
+    while (now_ms() < until_ms && access(port_file, F_OK) == 0) {
         for (size_t i = 0; i < CALLERS; i++)
             polls[i] =
                 (struct pollfd){.fd = callers[i].peer.fd, .events = POLLIN};
@@ -372,7 +358,7 @@ static struct caller *await_sender(struct caller *callers, int listener,
             if (polls[i].revents != 0 && (*note = hear(&callers[i])) != NULL)
                 return &callers[i];
             if (callers[i].peer.fd >= 0 &&
-                monotonic_s() > callers[i].since_s + GREETING_MS / 1e3)
+                now_ms() > callers[i].since_us / 1000 + GREETING_MS)
                 dismiss(&callers[i]);
         }
         if (polls[CALLERS].revents != 0)
@@ -388,25 +374,21 @@ static int receive(char **argv)
     const struct caller *sender;
     const char *note = NULL;
 
-    if (listener < 0)
-        return fail("cannot listen on copy_port");
-    if (!write_file(argv[1], argv[0]))
-        return fail(argv[1]);
+    write_file(argv[1], argv[0]);
     for (size_t i = 0; i < CALLERS; i++)
         callers[i].peer.fd = -1;
     sender = await_sender(callers, listener, argv[1], &note);
     errno = ETIMEDOUT;
     if (sender == NULL)
-        return fail("no donor connected to copy_port");
+        err(1, "no donor connected to copy_port");
     close(listener);
     for (size_t i = 0; i < CALLERS; i++) {
         if (&callers[i] != sender)
             dismiss(&callers[i]);
     }
     if (fcntl(sender->peer.fd, F_SETFL, 0) != 0)
-        return fail("cannot use the connection");
-    if (!write_file(argv[2], note))
-        return fail(argv[2]);
+        err(1, "cannot use the connection");
+    write_file(argv[2], note);
     return run(&sender->peer, STDIN_FILENO, argv + 3);
 }
 
@@ -439,11 +421,11 @@ static int send_to(char **argv)
     char line[GREETING_BYTES];
 
     if (peer.fd < 0 || !set_timeouts(peer.fd, SEND_SILENCE_S))
-        return fail(argv[0]);
+        err(1, "%s", argv[0]);
     snprintf(line, sizeof line, "%s %s\n", key, argv[2]);
     if ((key[0] == TLS_MARK && !start_tls(&peer, false)) ||
         !put(&peer, line, strlen(line)))
-        return fail("cannot send");
+        err(1, "cannot send");
     return run(&peer, STDOUT_FILENO, argv + 3);
 }
 

@@ -12,15 +12,10 @@
 #include "agents/database/mysql/gtid_set.h"
 #include "agents/database/mysql/login.h"
 #include "agents/database/mysql/paths.h"
-#include "agents/database/mysql/user.h"
 #include "lib/buf.h"
 #include "lib/mem.h"
 
-/* A digest of gtid_purged at the last look, a line end, and the GTIDs that no log had then. */
-static const char PURGED[] = "hotwarm.purged";
-
-/* The server's UUID, a blank, a digest (gtid_set.h), a line end, and its GTIDs. */
-static const char EXECUTED[] = "hotwarm.executed";
+static const char PURGED[] = "hotwarm.purged", EXECUTED[] = "hotwarm.executed";
 
 enum { DIGEST_BYTES = 64, HEAD_BYTES = 36 + 1 + 16 + 1 + 1 };
 
@@ -155,15 +150,6 @@ static bool add_mark(struct mysql_conn *conn, uint64_t number)
     return mysql_conn_exec(conn, "SET GLOBAL gtid_purged='+%s'", gtid);
 }
 
-static int remember(struct mysql_session *session)
-{
-    if (!mysql_conn_exec(session->conn, "SELECT CONCAT(SHA2(@purged, 256), "
-                                        "CHAR(10), @unlogged) AS text"))
-        return mysql_session_fail(session, FAILED);
-    return mysql_paths_write(session->ocf, MYSQL_IN_DATA, PURGED,
-                             mysql_conn_text(session->conn, "text"));
-}
-
 /* `known`: the GTIDs that are accounted for; NULL: no look has been taken. `newest`: the number of
  * the last mark. */
 static int look(struct mysql_session *session, const char *known,
@@ -177,43 +163,40 @@ static int look(struct mysql_session *session, const char *known,
                        : writable && !find_earlier_import(session, &found)))
         return mysql_session_fail(session, FAILED);
     /* A standby's odd mark came with a copy, and only the primary knows what followed. */
-    if (!found && !(open && writable))
-        return remember(session);
-    if (writable && may_be_loading(conn))
-        return open || add_mark(conn, newest + 1)
-                   ? 0
-                   : mysql_session_fail(session, FAILED);
-    if (!add_mark(conn, newest + (open ? 1 : 2)))
+    if (found || (open && writable)) {
+        if (writable && may_be_loading(conn))
+            return open || add_mark(conn, newest + 1)
+                       ? 0
+                       : mysql_session_fail(session, FAILED);
+        if (!add_mark(conn, newest + (open ? 1 : 2)))
+            return mysql_session_fail(session, FAILED);
+        ocf_log(session->ocf, LOG_WARNING,
+                "data were imported past the binary log (gtid_purged): other "
+                "nodes can get them only with a full copy");
+    }
+    if (!mysql_conn_exec(conn, "SELECT CONCAT(SHA2(@purged, 256), "
+                               "CHAR(10), @unlogged) AS text"))
         return mysql_session_fail(session, FAILED);
-    ocf_log(session->ocf, LOG_WARNING,
-            "data were imported past the binary log (gtid_purged): other nodes "
-            "can get them only with a full copy");
-    return remember(session);
-}
-
-/* Needs the row of `state`. The primary's own writes do not matter, so it rarely changes. */
-static void name_executed(const struct mysql_conn *conn, char head[HEAD_BYTES])
-{
-    snprintf(head, HEAD_BYTES, "%.36s %016" PRIx64 "\n",
-             mysql_conn_text(conn, "id"),
-             mysql_gtid_set_foreign_digest(mysql_conn_text(conn, "all_gtids")));
+    return mysql_paths_write(session->ocf, MYSQL_IN_DATA, PURGED,
+                             mysql_conn_text(conn, "text"));
 }
 
 /* For a row of `state` in which no import is unmarked. A failure costs at most a copy. */
 static void note_executed(const struct ocf *ocf, const struct mysql_conn *conn)
 {
-    const struct smallfile_dir data =
-        mysql_user_dir(ocf, mysql_paths_datadir(ocf));
+    const struct smallfile_dir data = mysql_paths_data(ocf);
     char head[HEAD_BYTES], before[HEAD_BYTES];
     struct buf text = {0};
 
-    name_executed(conn, head);
+    /* The primary's own writes do not matter, so this rarely changes. */
+    snprintf(head, sizeof head, "%.36s %016" PRIx64 "\n",
+             mysql_conn_text(conn, "id"),
+             mysql_gtid_set_foreign_digest(mysql_conn_text(conn, "all_gtids")));
     smallfile_read(&data, EXECUTED, before, sizeof before);
     if (strcmp(head, before) == 0)
         return;
     buf_printf(&text, "%s%s", head, mysql_conn_text(conn, "all_gtids"));
-    buf_u8(&text, 0);
-    smallfile_write(&data, EXECUTED, (const char *)text.data);
+    smallfile_write(&data, EXECUTED, buf_text(&text));
     buf_free(&text);
 }
 

@@ -6,34 +6,26 @@
 #include "agents/common/paths.h"
 #include "agents/database/mysql/config.h"
 #include "agents/database/mysql/copy.h"
-#include "agents/database/mysql/layout.h"
+#include "agents/database/mysql/copy_input.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/user.h"
 #include "agents/database/support/startup.h"
 
-static void begin_script(const char *verb, struct argv *argv)
-{
-    argv_add(argv, "%s", paths_libexec("hotwarm-mariadb-copy"));
-    argv_add(argv, "%s", verb);
-}
-
-static int run(const struct ocf *ocf, struct argv *argv)
-{
-    int code = launch_run_as(ocf, argv->words, mysql_user_id(ocf));
-
-    argv_free(argv);
-    return code;
-}
-
-static int validate(const struct ocf *ocf, const struct argv *server)
+/* Runs a command of hotwarm-mariadb-copy. Returns an enum ocf_exit. */
+static int run(const struct ocf *ocf, const char *verb,
+               const struct argv *arguments)
 {
     struct argv argv = {0};
+    int code;
 
-    begin_script("validate", &argv);
-    for (size_t i = 0; i < server->count; i++)
-        argv_add(&argv, "%s", server->words[i]);
-    return run(ocf, &argv);
+    argv_add(&argv, "%s", paths_libexec("hotwarm-mariadb-copy"));
+    argv_add(&argv, "%s", verb);
+    for (size_t i = 0; i < arguments->count; i++)
+        argv_add(&argv, "%s", arguments->words[i]);
+    code = launch_run_as(ocf, argv.words, mysql_user_id(ocf));
+    argv_free(&argv);
+    return code;
 }
 
 /* MySQL loads no plugins while it initializes, and would reject their settings. So it reads no
@@ -65,12 +57,11 @@ int mysql_install(const struct ocf *ocf, bool mysql, const struct argv *server)
                         "%.50s has data but no system tables: restore them, or "
                         "empty the directory",
                         mysql_paths_datadir(ocf));
-    code = mysql ? validate(ocf, server) : OCF_SUCCESS;
+    code = mysql ? run(ocf, "validate", server) : OCF_SUCCESS;
     if (code != OCF_SUCCESS)
         return code;
-    if (mysql_layout_of_config(ocf) != 0)
+    if (mysql_copy_input_install(ocf) != 0)
         return OCF_ERR_GENERIC;
-    begin_script("initialize", &argv);
     argv_add(&argv, "%s", mysql_paths_datadir(ocf));
     if (mysql) {
         argv_add(&argv, "%s", mysql_config_binary(ocf));
@@ -85,6 +76,7 @@ int mysql_install(const struct ocf *ocf, bool mysql, const struct argv *server)
                  ocf_text(ocf, MYSQL_USER));
     }
     add_format(ocf, &argv);
-    code = run(ocf, &argv);
+    code = run(ocf, "initialize", &argv);
+    argv_free(&argv);
     return code == OCF_SUCCESS ? mysql_copy_swap(ocf) : code;
 }

@@ -14,7 +14,6 @@
 #include "agents/common/argv.h"
 #include "lib/ocf.h"
 
-/* In the data directory, from then until the server has first answered. */
 #define MYSQL_INSTALL_FRESH "hotwarm.fresh"
 
 /* `server` is the command that will start the server. Needs hotwarm-program. Returns an enum

@@ -10,17 +10,6 @@
 #include "agents/database/mysql/socket.h"
 #include "agents/database/report/inventory.h"
 
-/* The agent's own account does not exist yet. */
-static struct mysql_conn *connect_to(const struct database *database,
-                                     struct mysql_conn_failure *failure)
-{
-    char path[MYSQL_PATH_BYTES];
-
-    mysql_socket_find(database->ocf, path);
-    return mysql_login_open_as_test_user(database->ocf, path,
-                                         database->deadline_ms, failure);
-}
-
 static bool read_replication(const struct database *database,
                              struct mysql_conn *conn,
                              struct inventory *inventory)
@@ -102,7 +91,7 @@ void mysql_inventory_take(const struct database *database,
 {
     struct mysql_conn_failure failure = {.why =
                                              "test_passwd_file is unreadable"};
-    char too_old[LAUNCH_LINE_MAX];
+    char too_old[LAUNCH_LINE_MAX], path[MYSQL_PATH_BYTES];
     struct mysql_conn *conn;
 
     mysql_config_product(database->ocf, too_old);
@@ -110,7 +99,10 @@ void mysql_inventory_take(const struct database *database,
         inventory_warn(inventory, "It will not start. %s.", too_old);
     if (!inventory->running)
         return;
-    conn = connect_to(database, &failure);
+    /* The agent's own account does not exist yet. */
+    mysql_socket_find(database->ocf, path);
+    conn = mysql_login_open_as_test_user(database->ocf, path,
+                                         database->deadline_ms, &failure);
     if (conn == NULL || !read_replication(database, conn, inventory) ||
         !read_overrides(database->ocf, conn, inventory) ||
         !read_plugins(conn, inventory))

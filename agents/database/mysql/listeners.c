@@ -20,10 +20,9 @@ int mysql_listeners_note(const struct ocf *ocf, struct mysql_conn *conn,
         conn, "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('mysqlx_port', "
               "'admin_port', 'extra_port', 'handlersocket_port', "
               "'handlersocket_port_wr')");
-    if (!more) {
-        ocf_reason(ocf, "cannot query the server: %s", mysql_conn_error(conn));
-        return 1;
-    }
+    if (!more)
+        return OCF_FAIL(ocf, 1, "cannot query the server: %s",
+                        mysql_conn_error(conn));
     for (; more; more = mysql_conn_next(conn)) {
         const char *name = mysql_conn_text(conn, "Variable_name");
         const bool reserved =

@@ -14,7 +14,6 @@ driver_sources += \
 	agents/database/mysql/backup.c agents/database/mysql/backup.h \
 	agents/database/mysql/binlog.c agents/database/mysql/binlog.h \
 	agents/database/mysql/clients.c agents/database/mysql/clients.h \
-	agents/database/mysql/clone.c agents/database/mysql/clone.h \
 	agents/database/mysql/config.c agents/database/mysql/config.h \
 	agents/database/mysql/conn.c agents/database/mysql/conn.h \
 	agents/database/mysql/copy.c agents/database/mysql/copy.h \
@@ -29,12 +28,11 @@ driver_sources += \
 	agents/database/mysql/errant.c agents/database/mysql/errant.h \
 	agents/database/mysql/error_log.c agents/database/mysql/error_log.h \
 	agents/database/mysql/events.c agents/database/mysql/events.h \
-	agents/database/mysql/stop_replica.c agents/database/mysql/stop_replica.h \
 	agents/database/mysql/former_replica.c agents/database/mysql/former_replica.h \
 	agents/database/mysql/group.c agents/database/mysql/group.h \
 	agents/database/mysql/gtid_set.c agents/database/mysql/gtid_set.h \
 	agents/database/mysql/import.c agents/database/mysql/import.h \
-	agents/database/mysql/layout.c agents/database/mysql/layout.h \
+	agents/database/mysql/copy_input.c agents/database/mysql/copy_input.h \
 	agents/database/mysql/listeners.c agents/database/mysql/listeners.h \
 	agents/database/mysql/lockout.c agents/database/mysql/lockout.h \
 	agents/database/mysql/login.c agents/database/mysql/login.h \
@@ -46,7 +44,6 @@ driver_sources += \
 	agents/database/mysql/paths.c agents/database/mysql/paths.h \
 	agents/database/mysql/persisted.c agents/database/mysql/persisted.h \
 	agents/database/mysql/position.c agents/database/mysql/position.h \
-	agents/database/mysql/prepared.c agents/database/mysql/prepared.h \
 	agents/database/mysql/read_only.c agents/database/mysql/read_only.h \
 	agents/database/mysql/disk_space.c agents/database/mysql/disk_space.h \
 	agents/database/mysql/session.c agents/database/mysql/session.h \

@@ -19,13 +19,6 @@ static const char EMPTIED[] = "hotwarm.emptied";
 /* In the index file's header. The first write raises it, and closing the table lowers it. */
 enum { OPEN_COUNT_AT = 24 };
 
-/* A shutdown removes both. */
-static bool has_crashed(const struct ocf *ocf)
-{
-    return mysql_paths_has(ocf, MYSQL_IN_DATA, "ibtmp1") ||
-           mysql_paths_has(ocf, MYSQL_IN_DATA, "ddl_recovery.log");
-}
-
 static bool was_open(const char *index)
 {
     int fd = open(index, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
@@ -40,14 +33,17 @@ static bool was_open(const char *index)
     return !closed;
 }
 
-/* Finds the first table that was open; "" if there is none. 0, or errno. */
-static int find_open(const struct ocf *ocf, char index[MYSQL_PATH_BYTES])
+int mysql_myisam_check(const struct ocf *ocf)
 {
-    char pattern[MYSQL_PATH_BYTES];
+    char index[MYSQL_PATH_BYTES] = "", pattern[MYSQL_PATH_BYTES];
     struct as_user user;
     glob_t found;
     int error;
 
+    /* A shutdown removes both. */
+    if (!mysql_paths_has(ocf, MYSQL_IN_DATA, "ibtmp1") &&
+        !mysql_paths_has(ocf, MYSQL_IN_DATA, "ddl_recovery.log"))
+        return 0;
     mysql_paths_file(ocf, MYSQL_IN_DATA, "*/*.MYI", pattern);
     error = mysql_user_begin(ocf, &user);
     if (error == 0 && glob(pattern, 0, NULL, &found) == 0) {
@@ -58,18 +54,9 @@ static int find_open(const struct ocf *ocf, char index[MYSQL_PATH_BYTES])
         globfree(&found);
     }
     as_user_end(&user);
-    return error;
-}
-
-int mysql_myisam_check(const struct ocf *ocf)
-{
-    char index[MYSQL_PATH_BYTES] = "";
-    int error = has_crashed(ocf) ? find_open(ocf, index) : 0;
-
-    if (error != 0) {
-        ocf_reason(ocf, "cannot check the MyISAM tables: %s", strerror(error));
-        return 1;
-    }
+    if (error != 0)
+        return OCF_FAIL(ocf, 1, "cannot check the MyISAM tables: %s",
+                        strerror(error));
     if (index[0] == '\0')
         return 0;
     ocf_log(ocf, LOG_WARNING,
@@ -90,11 +77,9 @@ int mysql_myisam_check_clone(const struct ocf *ocf, struct mysql_conn *conn)
             "SELECT MIN(CONCAT(TABLE_SCHEMA, '.', TABLE_NAME)) AS name FROM "
             "information_schema.TABLES WHERE TABLE_SCHEMA<>'mysql' AND "
             "UPPER(ENGINE) NOT IN ('INNODB','MEMORY','BLACKHOLE','FEDERATED',"
-            "'PERFORMANCE_SCHEMA')")) {
-        ocf_reason(ocf, "cannot list the tables of the copy: %s",
-                   mysql_conn_error(conn));
-        return 1;
-    }
+            "'PERFORMANCE_SCHEMA')"))
+        return OCF_FAIL(ocf, 1, "cannot list the tables of the copy: %s",
+                        mysql_conn_error(conn));
     table = mysql_conn_text(conn, "name");
     /* This standby never counts as sound, but its next copy is no repetition. */
     if (*table != '\0')

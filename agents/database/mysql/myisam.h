@@ -2,11 +2,7 @@
  *
  * WHAT
  *   MyISAM has no crash recovery. A statement may be half done, or be applied twice, and the
- *   server's GTIDs do not show it. DATADIR/hotwarm.myisam names such a table, until the data
- *   are replaced or promoted.
- *
- *   MySQL's CLONE copies only InnoDB's rows. DATADIR/hotwarm.emptied names a table of another
- *   engine, until the next copy.
+ *   server's GTIDs do not show it. MySQL's CLONE copies only InnoDB's rows.
  *
  *   The functions that return an int return 0, or fail with a reason.
  *

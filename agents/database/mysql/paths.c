@@ -14,33 +14,21 @@
 #include "agents/database/mysql/config.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/user.h"
-#include "agents/database/support/smallfile.h"
-#include "agents/database/support/startup.h"
 
 static const char DEFAULT_DATADIR[] = "/var/lib/mysql";
 
 /* --- the configuration --- */
 
-/* Dashes and underscores are the same in a name. Returns what follows the name, or NULL. */
-static const char *match(const regex_t *pattern, const char *option)
-{
-    const size_t len = strcspn(option, "=");
-    char name[MYSQL_PATH_BYTES];
-
-    snprintf(name, sizeof name, "%.*s", (int)len, option);
-    for (char *at = name; (at = strchr(at, '-')) != NULL;)
-        *at = '_';
-    return regexec(pattern, name, 0, NULL, 0) == 0 ? option + len : NULL;
-}
-
 static bool find_last(const regex_t *pattern, const struct argv *options,
                       char value[MYSQL_PATH_BYTES])
 {
-    for (size_t i = options->count; i-- > 0;) {
-        const char *rest = match(pattern, options->words[i]);
+    char name[MYSQL_CONFIG_NAME_BYTES];
 
-        if (rest != NULL) {
-            snprintf(value, MYSQL_PATH_BYTES, "%s", rest + (*rest == '='));
+    for (size_t i = options->count; i-- > 0;) {
+        const char *text = mysql_config_split(options->words[i], name);
+
+        if (regexec(pattern, name, 0, NULL, 0) == 0) {
+            snprintf(value, MYSQL_PATH_BYTES, "%s", text != NULL ? text : "");
             return true;
         }
     }
@@ -203,6 +191,26 @@ const char *mysql_paths_datadir(const struct ocf *ocf)
                : DEFAULT_DATADIR;
 }
 
+struct smallfile_dir mysql_paths_data(const struct ocf *ocf)
+{
+    return mysql_user_dir(ocf, mysql_paths_datadir(ocf));
+}
+
+int mysql_paths_open(const struct smallfile_dir *dir, const char *name,
+                     int flags)
+{
+    char path[2 * MYSQL_PATH_BYTES];
+    struct as_user user;
+    int fd = -1;
+
+    snprintf(path, sizeof path, "%s/%s", name[0] == '/' ? "" : dir->path, name);
+    errno = as_user_begin(&user, dir->uid, dir->gid);
+    if (errno == 0)
+        fd = open(path, flags | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+    as_user_end(&user);
+    return fd;
+}
+
 /* `path` is the storage for the result's path. */
 static struct smallfile_dir locate(const struct ocf *ocf,
                                    enum mysql_directory where,
@@ -272,7 +280,6 @@ int mysql_paths_share(const struct ocf *ocf, const char *name, const char *text)
     mysql_paths_file(ocf, MYSQL_IN_RUN, name, path);
     if (user != NULL && lchown(path, user->pw_uid, user->pw_gid) == 0)
         return 0;
-    ocf_reason(ocf, "cannot make %s the owner of %s", ocf_text(ocf, MYSQL_USER),
-               path);
-    return 1;
+    return OCF_FAIL(ocf, 1, "cannot make %s the owner of %s",
+                    ocf_text(ocf, MYSQL_USER), path);
 }

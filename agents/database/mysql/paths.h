@@ -6,6 +6,66 @@
  *   directory, so a later change of the configuration does not affect the running server.
  *   Files in the data directory are read and written as the server's user (user.h).
  *
+ * NAMES
+ *   A writer is a module, or a `command` of hotwarm-mariadb-copy. NAME.new is NAME while it is
+ *   being written. A copy replaces all of these, which are DATADIR/hotwarm.NAME:
+ *
+ *   name             writer          content; how long it exists
+ *   fresh            `initialize`    new system tables; until the server has answered
+ *   joined           adoption        it has been in a cluster, "blank" or with "data"; always
+ *   unlogged         start           its binary log once skipped databases; always
+ *   replica          former_replica  the claim, NODE GTID OFFSET FILE; until it is settled
+ *   host.ADDRESS     hosts           what that name last resolved to; always
+ *   following        crash_marker    the boot id; while it replicates, or may have lost writes
+ *   closed           errant          the baseline; until a promotion, or until MariaDB replicates
+ *   filtered         errant          what has skipped writes; until a promotion
+ *   myisam           myisam          a table that was open in a crash; until a promotion
+ *   emptied          myisam          a table whose rows CLONE has left out; always
+ *   index            tail            the path of MariaDB's log index; until it replicates again
+ *   prepared         tail            MySQL's note; while each commit waits for a standby
+ *   tail-GTID        tail            writes that were cut off; always
+ *   purged           import          digest of gtid_purged, line end, GTIDs in no log; always
+ *   executed         import          UUID, digest (gtid_set.h), line end, all GTIDs; always
+ *   layout           copy_input      lines of VARIABLE VALUE; until the script takes it over
+ *   options          copy_input      the configuration of the server that clones; until `clone`
+ *   statements       copy_input      what that server runs; until `clone`
+ *   command          copy            copy_command, which supplies the data; until `receive`
+ *   disposable       copy            the data are a mere backup, and are not kept; until `receive`
+ *   keep-both        copy            they are kept besides those kept before; until `receive`
+ *   rate             copy            a copy's bytes per second; always
+ *   note             `swap`          the donor's gtid_binlog_state; until mysql_copy_continue
+ *   copied           copy            that has succeeded; until mysql_copy_claim
+ *   unused           backup          the GTID of a copy; until it is used
+ *   restored         `receive`       the data are from copy_command (backup adds the GTID); always
+ *   refused          backup          replication could not continue such data; always
+ *
+ *   In the data directory, or in another one with files of the server:
+ *   .hotwarm-copy    `receive`, ...  new data, and the script's own files; until `swap`, `tidy`
+ *   .hotwarm-new     `swap`          new files for that directory; during `swap`
+ *   .hotwarm-kept    `swap`          the replaced data; until the next copy
+ *   hotwarm-kept-*   `vacate`        binary logs with writes that the donor lacked; always
+ *
+ *   In the run directory, at most until the next boot:
+ *   datadir          start           the data directory; renewed by a start
+ *   starting         start           a start is pending; until the server is set up
+ *   tail-cut         start           that start cuts the tail; renewed by a start
+ *   tail-needed      start           it may cut the tail later; until that is decided
+ *   shutdown.sql     start           ends a server that only rolls back
+ *   log-size         error_log       where the error log ended; renewed by a start
+ *   login.cnf        login           the agent's account, also for mariabackup
+ *   init.sql, port   login           the --init-file; the reserved port; renewed by a start
+ *   listeners        listeners       the server's other ports; renewed by a start
+ *   accounts         account         what the accounts were last created from
+ *   hotwarm.host.*   hosts           as above; hosts.tried has when names were last resolved
+ *   events-paused    events          the agent keeps the scheduler off; until a promotion or start
+ *   followed         errant          MySQL's UUID and GTIDs when it last began to follow
+ *   logged           status          a MariaDB primary's last position; until the next promotion
+ *   refusal          status          the error that has ended replication; until that works again
+ *   copy.key         copy            the key of the last copy that this node sent
+ *
+ *   In the server, it has accounts (account.h, login.h, lockout.h), marks in GTIDs (gtid_set.h),
+ *   and the tables mysql.hotwarm_events (events.h) and mysql.hotwarm_id_* (backup.h).
+ *
  * INVARIANTS (tests/ocf/run-mysql-adoption)
  *   If the data directory is ambiguous, the server is not started.
  */
@@ -13,20 +73,14 @@
 #define HOTWARM_AGENTS_DATABASE_MYSQL_PATHS_H
 
 #include "agents/common/argv.h"
+#include "agents/database/support/smallfile.h"
 #include "lib/ocf.h"
 
 enum { MYSQL_PATH_BYTES = 512 };
 
-/* In a data directory that has been in a cluster (adoption.h). */
 #define MYSQL_JOINED "hotwarm.joined"
-
-/* In a data directory whose start was refused because its binary log skips databases. */
 #define MYSQL_UNLOGGED "hotwarm.unlogged"
-
-/* In a data directory that was just copied: the donor's gtid_binlog_state (copy.h). */
 #define MYSQL_COPY_NOTE "hotwarm.note"
-
-/* In the run directory: the error that has ended replication, until that works again. */
 #define MYSQL_REFUSAL "refusal"
 
 /* Whether the configuration or additional_parameters set the option, and its last value.
@@ -46,6 +100,11 @@ int mysql_paths_choose_datadir(const struct ocf *ocf,
 
 /* The data directory of the server that was started last. Valid until the next call. */
 const char *mysql_paths_datadir(const struct ocf *ocf);
+struct smallfile_dir mysql_paths_data(const struct ocf *ocf);
+
+/* open(2) as the directory's user, which never blocks. `name` may be absolute. */
+int mysql_paths_open(const struct smallfile_dir *dir, const char *name,
+                     int flags);
 
 /* The agent's own files are in the data directory or in the run directory. */
 enum mysql_directory { MYSQL_IN_DATA, MYSQL_IN_RUN };

@@ -1,34 +1,12 @@
 #include "agents/database/mysql/position.h"
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "lib/mem.h"
-
-/* Parses one GTID, and sets *end to the text after it. */
-static bool parse_gtid(const char *text, char author[POSITION_AUTHOR_BYTES],
-                       uint64_t *number, const char **end)
-{
-    uint32_t domain, server;
-    int len = 0;
-
-    if (sscanf(text, "%" SCNu32 "-%" SCNu32 "-%" SCNu64 "%n", &domain, &server,
-               number, &len) != 3)
-        return false;
-    snprintf(author, POSITION_AUTHOR_BYTES, "%" PRIu32 "-%" PRIu32, domain,
-             server);
-    *end = text + len;
-    return true;
-}
-
-static bool same_domain(const char *author, const char *other)
-{
-    size_t len = strcspn(author, "-") + 1;
-
-    return strncmp(author, other, len) == 0;
-}
 
 static bool is_gtid(const struct position_part *part)
 {
@@ -38,8 +16,10 @@ static bool is_gtid(const struct position_part *part)
 const struct position_part *mysql_position_head(const struct position *position,
                                                 const char *author)
 {
+    const size_t domain_len = strcspn(author, "-") + 1;
+
     for (size_t i = 0; i < position->count; i++) {
-        if (same_domain(author, position->parts[i].author))
+        if (strncmp(author, position->parts[i].author, domain_len) == 0)
             return &position->parts[i];
     }
     return NULL;
@@ -50,14 +30,6 @@ static bool is_head(const struct position *position, size_t i)
     return is_gtid(&position->parts[i]) &&
            mysql_position_head(position, position->parts[i].author) ==
                &position->parts[i];
-}
-
-static bool is_stray(const struct position_part *part)
-{
-    uint64_t number = mysql_position_server_id(part);
-
-    return number >= MYSQL_GTID_STANDBY_ID &&
-           !mysql_position_is_term_id(number);
 }
 
 uint64_t mysql_position_hash(uint64_t hash, const char *text, size_t len)
@@ -80,12 +52,17 @@ static bool parse_list(const char *text, bool newest, struct gtid *list,
 {
     while (*text != '\0') {
         struct gtid *gtid = &list[(*count)++];
+        uint32_t domain, server;
+        int len = 0;
 
-        gtid->newest = newest;
-        if (!parse_gtid(text, gtid->part.author, &gtid->part.last, &text) ||
-            (*text != ',' && *text != '\0'))
+        if (sscanf(text, "%" SCNu32 "-%" SCNu32 "-%" SCNu64 "%n", &domain,
+                   &server, &gtid->part.last, &len) != 3 ||
+            (text[len] != ',' && text[len] != '\0'))
             return false;
-        text += *text == ',';
+        snprintf(gtid->part.author, POSITION_AUTHOR_BYTES,
+                 "%" PRIu32 "-%" PRIu32, domain, server);
+        gtid->newest = newest;
+        text += len + (text[len] == ',');
     }
     return true;
 }
@@ -108,54 +85,51 @@ static int by_domain(const void *left, const void *right)
     return strverscmp(a->author, b->author);
 }
 
-static void append(struct position *position, const struct position_part *part)
+void mysql_position_add(struct position *position, uint64_t last,
+                        const char *format, ...)
 {
-    const struct position one = {.count = 1, .parts = {*part}};
+    struct position one = {.count = 1, .parts[0].last = last};
+    va_list list;
 
+    va_start(list, format);
+    vsnprintf(one.parts[0].author, POSITION_AUTHOR_BYTES, format, list);
+    va_end(list);
     position_extend(position, &one);
-}
-
-/* `position` has the newest write of each domain. */
-static struct position_part summarize(const struct position *position)
-{
-    struct position_part summary = {.last = 0};
-    uint64_t digest = 0;
-
-    for (size_t i = 0; i < position->count; i++) {
-        const struct position_part *part = &position->parts[i];
-
-        digest +=
-            mysql_position_hash(MYSQL_POSITION_HASH + part->last * 0x10001,
-                                part->author, strlen(part->author));
-        summary.last += part->last;
-    }
-    snprintf(summary.author, sizeof summary.author,
-             POSITION_STRICT "%016" PRIx64, digest);
-    return summary;
 }
 
 /* False: there are too many domains. */
 static bool describe(const struct gtid *list, size_t count,
                      struct position *position)
 {
-    struct position_part summary;
+    uint64_t digest = 0, writes = 0;
     bool several;
 
     for (size_t i = 0; i < count; i++) {
         if (mysql_position_head(position, list[i].part.author) == NULL)
-            append(position, &list[i].part);
+            mysql_position_add(position, list[i].part.last, "%s",
+                               list[i].part.author);
     }
     if (position->count > MYSQL_GTID_DOMAINS)
         return false;
     qsort(position->parts, position->count, sizeof *position->parts, by_domain);
     several = position->count > 1;
-    summary = summarize(position);
+    /* So far it has the newest write of each domain. */
+    for (size_t i = 0; i < position->count; i++) {
+        const struct position_part *part = &position->parts[i];
+
+        digest +=
+            mysql_position_hash(MYSQL_POSITION_HASH + part->last * 0x10001,
+                                part->author, strlen(part->author));
+        writes += part->last;
+    }
     for (size_t i = 0; i < count; i++) {
         if (!several || position->count < POSITION_FULL)
-            append(position, &list[i].part);
+            mysql_position_add(position, list[i].part.last, "%s",
+                               list[i].part.author);
     }
     if (several)
-        append(position, &summary);
+        mysql_position_add(position, writes, POSITION_STRICT "%016" PRIx64,
+                           digest);
     return true;
 }
 
@@ -239,7 +213,10 @@ const struct position_part *mysql_position_stray(
     const struct position *position)
 {
     for (size_t i = 0; i < position->count; i++) {
-        if (is_head(position, i) && is_stray(&position->parts[i]))
+        const uint64_t id = mysql_position_server_id(&position->parts[i]);
+
+        if (is_head(position, i) && id >= MYSQL_GTID_STANDBY_ID &&
+            !mysql_position_is_term_id(id))
             return &position->parts[i];
     }
     return NULL;

@@ -75,6 +75,11 @@ uint64_t mysql_position_writes(const struct position *position);
 void mysql_position_state(const struct position *position,
                           char text[POSITION_TEXT_BYTES]);
 
+/* Appends one part, as position_extend does. Its author is formatted as by printf. */
+void mysql_position_add(struct position *position, uint64_t last,
+                        const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
 /* FNV-1a, which begins with MYSQL_POSITION_HASH. Digests are stored, so it cannot change. */
 #define MYSQL_POSITION_HASH 0xcbf29ce484222325
 uint64_t mysql_position_hash(uint64_t hash, const char *text, size_t len);

@@ -1,8 +1,9 @@
-/* source: what a replica reports about its source and its replication threads. */
+/* source: a replica's source and its replication threads. */
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_SOURCE_H
 #define HOTWARM_AGENTS_DATABASE_MYSQL_SOURCE_H
 
 #include "agents/database/mysql/conn.h"
+#include "lib/ocf.h"
 
 /* Runs SHOW SLAVE STATUS. The other functions read that row. False: see mysql_conn_error. */
 bool mysql_source_query(struct mysql_conn *conn);
@@ -17,5 +18,12 @@ bool mysql_source_is_stopped(const struct mysql_conn *conn, const char *thread);
 
 /* The name of a replication filter that is set, or NULL. */
 const char *mysql_source_filter(const struct mysql_conn *conn);
+
+/* STOP SLAVE, followed by `threads`; as mysql_conn_exec. A semi-synchronous MariaDB replica then
+ * connects to its source once more, to end its thread there. A silent source costs
+ * rpl_semi_sync_slave_kill_conn_timeout, a second at least. With failover=fast, the kernel is told
+ * to abort that attempt. If it cannot, the server waits. */
+bool mysql_source_stop(const struct ocf *ocf, struct mysql_conn *conn,
+                       const char *threads);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,54 +12,151 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "agents/common/as_user.h"
 #include "agents/database/mysql/binlog.h"
 #include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/dialect.h"
 #include "agents/database/mysql/group.h"
+#include "agents/database/mysql/gtid_set.h"
 #include "agents/database/mysql/paths.h"
-#include "agents/database/mysql/prepared.h"
 #include "agents/database/mysql/user.h"
 #include "agents/database/support/durable.h"
-#include "agents/database/support/smallfile.h"
 #include "lib/mem.h"
 
 enum { LAST_FILES = 2, MARGIN_BYTES = 64 << 20, WHICH_BYTES = 128 };
 
-static const char INDEX[] = "hotwarm.index";
+static const char INDEX[] = "hotwarm.index", NOTE[] = "hotwarm.prepared";
 static const char NO_INDEX[] = "cannot read the index of the binary log";
+
+/* --- which writes of a crashed MySQL primary InnoDB has merely prepared ---
+ *
+ *   A stopped server cannot be asked. But while semi-synchronous replication is on, InnoDB
+ *   commits a write only after a standby has it, and then the next primary has it too. For as
+ *   long as that is so, DATADIR/hotwarm.prepared has three lines:
+ *
+ *      3e11fa47-71ca-11e1-9e33-c80aa9429562 977 1767225600.123456789
+ *      /var/lib/mysql/binlog.index
+ *      ibtmp1
+ *
+ *   They are the server's UUID, its last write that may not have waited, and the birth time of
+ *   InnoDB's temporary tablespace; the index of the binary log; and that tablespace.
+ *
+ *   Crash recovery commits prepared writes, and leaves no trace of that until it has ended.
+ *   Before it does, InnoDB creates its temporary tablespace anew. So the birth time shows
+ *   whether any server, even one that was started by hand and killed, has come that far.
+ *
+ *   The note is wrong if the administrator has just turned semi-synchronous replication off,
+ *   or has accepted a loss. InnoDB stores the GTID with each ordinary commit, so the server
+ *   then still reports those writes after a cut, and counts as diverged.
+ */
+
+enum { NOTE_BYTES = 3 * MYSQL_PATH_BYTES, BIRTH_BYTES = 32 };
+
+struct note {
+    char uuid[POSITION_AUTHOR_BYTES];
+    uint64_t after;
+    char birth[BIRTH_BYTES];
+    char index[MYSQL_PATH_BYTES], tablespace[MYSQL_PATH_BYTES];
+};
+
+/* Reads the tablespace's birth time, and whether a server has locked it. False: unknown. */
+static bool examine(const struct smallfile_dir *data, const char *tablespace,
+                    char birth[BIRTH_BYTES], bool *locked)
+{
+    struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+    const int fd = mysql_paths_open(data, tablespace, O_RDONLY);
+    struct statx info;
+    bool known;
+
+    if (fd < 0)
+        return false;
+    known = statx(fd, "", AT_EMPTY_PATH, STATX_BTIME, &info) == 0 &&
+            (info.stx_mask & STATX_BTIME) != 0 && info.stx_btime.tv_sec > 0 &&
+            fcntl(fd, F_GETLK, &lock) == 0;
+    close(fd);
+    if (!known)
+        return false;
+    snprintf(birth, BIRTH_BYTES, "%" PRId64 ".%09" PRIu32,
+             (int64_t)info.stx_btime.tv_sec, (uint32_t)info.stx_btime.tv_nsec);
+    *locked = lock.l_type != F_UNLCK;
+    return true;
+}
+
+static bool read_note(const struct smallfile_dir *data, struct note *note)
+{
+    char text[NOTE_BYTES];
+
+    return smallfile_read(data, NOTE, text, sizeof text) &&
+           sscanf(text, "%47s %" SCNu64 " %31s %511[^\n] %511[^\n]", note->uuid,
+                  &note->after, note->birth, note->index,
+                  note->tablespace) == 5;
+}
+
+static int remove_note(const struct smallfile_dir *data)
+{
+    return !smallfile_exists(data, NOTE) && errno == ENOENT
+               ? 0
+               : smallfile_remove(data, NOTE);
+}
+
+/* On a primary. 0, or errno. A file system without birth times gets no note. */
+static int update_note(const struct smallfile_dir *data,
+                       struct mysql_conn *conn)
+{
+    struct note note;
+    char text[NOTE_BYTES];
+    bool locked;
+
+    if (!mysql_dialect_state(conn))
+        return 0;
+    if (mysql_conn_number(conn, "acks") == 0)
+        return remove_note(data);
+    if (read_note(data, &note) &&
+        strcmp(note.uuid, mysql_conn_text(conn, "id")) == 0)
+        return 0;
+    snprintf(note.uuid, sizeof note.uuid, "%s", mysql_conn_text(conn, "id"));
+    note.after =
+        mysql_gtid_set_highest(mysql_conn_text(conn, "all_gtids"), note.uuid);
+    if (!mysql_conn_exec(
+            conn, "SELECT @@log_bin_index AS path, CONCAT_WS('/', "
+                  "NULLIF(@@innodb_data_home_dir, ''), SUBSTRING_INDEX("
+                  "@@innodb_temp_data_file_path, ':', 1)) AS tablespace") ||
+        !examine(data, mysql_conn_text(conn, "tablespace"), note.birth,
+                 &locked) ||
+        !locked)
+        return 0;
+    snprintf(text, sizeof text, "%s %" PRIu64 " %s\n%s\n%s\n", note.uuid,
+             note.after, note.birth, mysql_conn_text(conn, "path"),
+             mysql_conn_text(conn, "tablespace"));
+    return smallfile_write(data, NOTE, text);
+}
 
 /* --- while the server runs --- */
 
-static void warn_of_note(const struct ocf *ocf,
-                         const struct smallfile_dir *data, int error)
+static void warn_of_note(const struct ocf *ocf, int error)
 {
     if (error != 0)
         ocf_log(ocf, LOG_WARNING,
                 "cannot update the note on the binary log in %s: %s",
-                data->path, strerror(error));
+                mysql_paths_datadir(ocf), strerror(error));
 }
 
 void mysql_tail_note(const struct ocf *ocf, struct mysql_conn *conn)
 {
-    const struct smallfile_dir data =
-        mysql_user_dir(ocf, mysql_paths_datadir(ocf));
+    const struct smallfile_dir data = mysql_paths_data(ocf);
 
     if (!mysql_conn_is_mariadb(conn))
-        warn_of_note(ocf, &data, mysql_prepared_update(&data, conn));
+        warn_of_note(ocf, update_note(&data, conn));
     else if (!smallfile_exists(&data, INDEX) &&
              mysql_conn_exec(conn, "SELECT @@log_bin_index AS path"))
         warn_of_note(
-            ocf, &data,
-            smallfile_write(&data, INDEX, mysql_conn_text(conn, "path")));
+            ocf, smallfile_write(&data, INDEX, mysql_conn_text(conn, "path")));
 }
 
 void mysql_tail_release(const struct ocf *ocf)
 {
-    const struct smallfile_dir data =
-        mysql_user_dir(ocf, mysql_paths_datadir(ocf));
+    const struct smallfile_dir data = mysql_paths_data(ocf);
 
-    warn_of_note(ocf, &data, mysql_prepared_remove(&data));
+    warn_of_note(ocf, remove_note(&data));
 }
 
 int mysql_tail_forget(const struct ocf *ocf)
@@ -86,28 +184,11 @@ bool mysql_tail_is_cut_off(const struct database *database,
 
 /* --- one file of the binary log --- */
 
-/* The server's user has chosen the path, so it is opened as that user. -1: errno. */
-static int open_file(const struct smallfile_dir *data, const char *name,
-                     int mode)
-{
-    char path[2 * MYSQL_PATH_BYTES];
-    struct as_user user;
-    int fd = -1;
-
-    snprintf(path, sizeof path, "%s/%s", name[0] == '/' ? "" : data->path,
-             name);
-    errno = as_user_begin(&user, data->uid, data->gid);
-    if (errno == 0)
-        fd = open(path, mode | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-    as_user_end(&user);
-    return fd;
-}
-
 /* Maps a regular file of more than `least` bytes. False: errno. */
 static bool map(const struct smallfile_dir *data, const char *name,
                 size_t least, struct mysql_binlog *log)
 {
-    const int fd = open_file(data, name, O_RDONLY);
+    const int fd = mysql_paths_open(data, name, O_RDONLY);
     void *bytes = MAP_FAILED;
     struct stat info;
 
@@ -145,35 +226,9 @@ static bool is_saved(const struct smallfile_dir *data,
     return smallfile_exists(data, name);
 }
 
-/* Writes a binary log of its own. What an earlier attempt has saved may be gone from the log
- * by now, so it stays. */
-static int save(const struct ocf *ocf, const struct smallfile_dir *data,
-                const struct mysql_binlog *log)
-{
-    char name[MYSQL_PATH_BYTES], *bytes;
-    struct as_user user;
-    int error;
-
-    if (log->tail == 0 || is_saved(data, log, name))
-        return 0;
-    bytes = mem_calloc(1, saved_size(log));
-    memcpy(bytes, log->bytes, log->head);
-    memcpy(bytes + log->head, log->bytes + log->tail, log->size - log->tail);
-    error = as_user_begin(&user, data->uid, data->gid);
-    if (error == 0)
-        error = durable_write(data->path, name, bytes, saved_size(log), 0);
-    as_user_end(&user);
-    free(bytes);
-    if (error == 0)
-        ocf_log(ocf, LOG_WARNING,
-                "the writes that only this old primary had are kept in %s/%s",
-                data->path, name);
-    return error;
-}
-
 static bool has_room(const struct smallfile_dir *data, uint64_t size)
 {
-    const int fd = open_file(data, ".", O_RDONLY | O_DIRECTORY);
+    const int fd = mysql_paths_open(data, ".", O_RDONLY | O_DIRECTORY);
     struct statvfs disk;
     bool room;
 
@@ -185,17 +240,17 @@ static bool has_room(const struct smallfile_dir *data, uint64_t size)
     return room;
 }
 
-/* Returns why nothing may be cut, "" if there is no tail, or NULL. */
+/* Writes each tail as a binary log of its own. What an earlier attempt has saved may be gone from
+ * the log by now, so it stays. Returns why nothing may be cut, "" if there is no tail, or NULL. */
 static const char *save_all(const struct ocf *ocf,
                             const struct smallfile_dir *data,
-                            const struct mysql_binlog *logs, size_t count)
+                            const struct mysql_binlog logs[LAST_FILES])
 {
     char name[MYSQL_PATH_BYTES];
     uint64_t size = 0;
     bool any = false;
-    int error = 0;
 
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < LAST_FILES; i++) {
         any = any || logs[i].tail > 0;
         if (logs[i].tail > 0 && !is_saved(data, &logs[i], name))
             size += saved_size(&logs[i]);
@@ -204,9 +259,30 @@ static const char *save_all(const struct ocf *ocf,
         return any ? NULL : "";
     if (!has_room(data, size))
         return "there is no room to save them";
-    for (size_t i = 0; i < count && error == 0; i++)
-        error = save(ocf, data, &logs[i]);
-    return error != 0 ? strerror(error) : NULL;
+    for (const struct mysql_binlog *log = logs; log < logs + LAST_FILES;
+         log++) {
+        struct as_user user;
+        char *bytes;
+        int error;
+
+        if (log->tail == 0 || is_saved(data, log, name))
+            continue;
+        bytes = mem_calloc(1, saved_size(log));
+        memcpy(bytes, log->bytes, log->head);
+        memcpy(bytes + log->head, log->bytes + log->tail,
+               log->size - log->tail);
+        error = as_user_begin(&user, data->uid, data->gid);
+        if (error == 0)
+            error = durable_write(data->path, name, bytes, saved_size(log), 0);
+        as_user_end(&user);
+        free(bytes);
+        if (error != 0)
+            return strerror(error);
+        ocf_log(ocf, LOG_WARNING,
+                "the writes that only this old primary had are kept in %s/%s",
+                data->path, name);
+    }
+    return NULL;
 }
 
 /* --- the index --- */
@@ -270,36 +346,23 @@ static const char *find_tail(const struct smallfile_dir *data, char *index,
     return NULL;
 }
 
-/* Returns as save_all does. */
-static const char *keep_mariadb(const struct ocf *ocf,
-                                const struct smallfile_dir *data,
-                                const char *index_path,
-                                const struct position *history)
-{
-    struct mysql_binlog last[LAST_FILES] = {{.size = 0}};
-    char *index = read_index(data, index_path);
-    const char *why =
-        index != NULL ? find_tail(data, index, history, last) : NO_INDEX;
-
-    if (why == NULL)
-        why = save_all(ocf, data, last, LAST_FILES);
-    for (size_t i = 0; i < LAST_FILES; i++)
-        unmap(&last[i]);
-    free(index);
-    return why;
-}
-
 /* --- MySQL --- */
 
 /* Scans the last file. The server commits all writes before it begins a new one. Returns why
  * nothing may be cut, "" if there is no tail, or NULL. */
 static const char *find_prepared(const struct smallfile_dir *data,
-                                 const struct mysql_prepared *note,
+                                 const char *name, const struct note *note,
                                  const struct position *history,
                                  struct mysql_binlog *log)
 {
     const uint64_t last = position_last(history, note->uuid);
+    char birth[BIRTH_BYTES];
+    bool locked;
 
+    if (name == NULL)
+        return NO_INDEX;
+    if (!map(data, name, MYSQL_BINLOG_HEADER_BYTES, log))
+        return strerror(errno);
     if (mysql_binlog_is_closed(log))
         return "";
     mysql_binlog_scan_mysql(log, note->uuid, last);
@@ -312,7 +375,8 @@ static const char *find_prepared(const struct smallfile_dir *data,
         return "the record does not say which of them the new primary has";
     if (log->first != last + 1 || log->first <= note->after)
         return "InnoDB has committed some of them";
-    if (!mysql_prepared_is_untouched(data, note))
+    if (!examine(data, note->tablespace, birth, &locked) || locked ||
+        strcmp(birth, note->birth) != 0)
         return "another start of the server may have committed them";
     return NULL;
 }
@@ -322,8 +386,8 @@ static const char *find_prepared(const struct smallfile_dir *data,
 static int truncate_log(const struct smallfile_dir *data, const char *name,
                         size_t size)
 {
-    const int directory = open_file(data, ".", O_RDONLY | O_DIRECTORY);
-    const int fd = directory < 0 ? -1 : open_file(data, name, O_WRONLY);
+    const int directory = mysql_paths_open(data, ".", O_RDONLY | O_DIRECTORY);
+    const int fd = directory < 0 ? -1 : mysql_paths_open(data, name, O_WRONLY);
     const int error = fd < 0 || fsync(directory) != 0 ||
                               ftruncate(fd, (off_t)size) != 0 || fsync(fd) != 0
                           ? errno
@@ -336,49 +400,48 @@ static int truncate_log(const struct smallfile_dir *data, const char *name,
     return error;
 }
 
-/* Returns as save_all does. */
-static const char *keep_mysql(const struct ocf *ocf,
-                              const struct smallfile_dir *data,
-                              const struct mysql_prepared *note,
-                              const struct position *history, bool cut)
+/* --- the decision --- */
+
+/* Of MariaDB's `note`, only `index` is set. Returns as save_all does. */
+static const char *keep_logs(const struct ocf *ocf,
+                             const struct smallfile_dir *data,
+                             const struct note *note,
+                             const struct position *history, bool mysql,
+                             bool cut)
 {
+    struct mysql_binlog last[LAST_FILES] = {{.size = 0}};
     char *index = read_index(data, note->index);
-    size_t length = index != NULL ? strlen(index) : 0;
-    const char *name = pop_line(index, &length), *why;
-    struct mysql_binlog log = {.size = 0};
+    const char *name, *why;
     int error = 0;
 
-    if (name == NULL)
-        why = NO_INDEX;
-    else if (!map(data, name, MYSQL_BINLOG_HEADER_BYTES, &log))
-        why = strerror(errno);
-    else
-        why = find_prepared(data, note, history, &log);
+    if (index == NULL)
+        return NO_INDEX;
+    name = mysql ? pop_line(index, &(size_t){strlen(index)}) : NULL;
+    why = mysql ? find_prepared(data, name, note, history, &last[0])
+                : find_tail(data, index, history, last);
     if (why == NULL)
-        why = save_all(ocf, data, &log, 1);
-    unmap(&log);
-    if (why == NULL && cut)
-        error = truncate_log(data, name, log.tail);
+        why = save_all(ocf, data, last);
+    for (size_t i = 0; i < LAST_FILES; i++)
+        unmap(&last[i]);
+    if (why == NULL && name != NULL && cut)
+        error = truncate_log(data, name, last[0].tail);
     free(index);
     return error != 0 ? strerror(error) : why;
 }
-
-/* --- the decision --- */
 
 static enum mysql_tail keep(const struct database *database,
                             const char *datadir, bool cut)
 {
     const struct ocf *ocf = database->ocf;
     const struct record_node *own;
-    struct mysql_prepared note;
+    struct note note;
     const struct smallfile_dir data = mysql_user_dir(ocf, datadir);
-    char index[MYSQL_PATH_BYTES];
     struct record record;
     const char *why;
-    bool mysql;
+    const bool mysql = read_note(&data, &note);
 
-    mysql = mysql_prepared_read(&data, &note);
-    if (!mysql && !smallfile_read_line(&data, INDEX, index, sizeof index))
+    if (!mysql &&
+        !smallfile_read_line(&data, INDEX, note.index, sizeof note.index))
         return MYSQL_TAIL_STAYS;
     if (!mysql_group_read(database, &record) || record.term == 0 ||
         strcmp(record.primary, database->self) == 0)
@@ -387,8 +450,7 @@ static enum mysql_tail keep(const struct database *database,
     own = record_get(&record, database->self);
     if (own == NULL || own->member || own->diverged || own->copies > 0)
         return MYSQL_TAIL_STAYS;
-    why = mysql ? keep_mysql(ocf, &data, &note, &record.base, cut)
-                : keep_mariadb(ocf, &data, index, &record.base);
+    why = keep_logs(ocf, &data, &note, &record.base, mysql, cut);
     if (why != NULL && *why != '\0')
         ocf_log(ocf, LOG_WARNING,
                 "cannot roll back the last writes of this old primary: %s",

@@ -8,17 +8,17 @@
  *
  *   MariaDB truncates its log by itself (init_rpl_role=SLAVE). That may include the last
  *   acknowledged commits, because InnoDB flushes a commit late. So the cut is safe only after
- *   another node was promoted with all of those. From a promotion until the server replicates
- *   again, DATADIR/hotwarm.index names the index of the binary log, which a stopped server
- *   cannot tell.
+ *   another node was promoted with all of those. A primary notes the index of its binary log,
+ *   which a stopped server cannot tell.
  *
  *   MySQL has no such option, so the agent truncates the last file, after the last write that
- *   the new primary has. prepared.h tells whether it may. The truncation is the only change:
+ *   the new primary has. A note tells whether it may. The truncation is the only change:
  *   after a power cut, the log is as before, or as if the server had crashed a little earlier.
  *
  * INVARIANTS (tests/ocf/run-mysql-rejoin)
  *   Nothing is cut unless the record shows that another node was promoted.
  *   What the database's history lacks is first kept, in DATADIR/hotwarm.tail-*.
+ *   MySQL's note is removed before the agent lets a commit end without an acknowledgement.
  *   The server's files are opened only as the server's user.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_TAIL_H

@@ -1,0 +1,168 @@
+#include "agents/database/mysql/copy_input.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "agents/database/mysql/account.h"
+#include "agents/database/mysql/copy.h"
+#include "agents/database/mysql/param.h"
+#include "agents/database/mysql/paths.h"
+#include "lib/buf.h"
+
+static void add(struct buf *text, const char *name, const char *value)
+{
+    if (*value != '\0')
+        buf_printf(text, "%s %s\n", name, value);
+}
+
+static int save(const struct ocf *ocf, const char *name, struct buf *text)
+{
+    int rc = mysql_paths_write(ocf, MYSQL_IN_DATA, name, buf_text(text));
+
+    explicit_bzero(text->data, text->len);
+    buf_free(text);
+    return rc;
+}
+
+static bool add_variables(struct mysql_conn *conn,
+                          void (*print)(struct buf *, const char *,
+                                        const char *),
+                          const char *condition, struct buf *text)
+{
+    if (!mysql_conn_exec(conn, "SHOW GLOBAL VARIABLES WHERE %s", condition))
+        return false;
+    do {
+        if (*mysql_conn_text(conn, "Value") != '\0')
+            print(text, mysql_conn_text(conn, "Variable_name"),
+                  mysql_conn_text(conn, "Value"));
+    } while (mysql_conn_next(conn));
+    return true;
+}
+
+int mysql_copy_input_layout(const struct ocf *ocf, struct mysql_conn *conn)
+{
+    char path[MYSQL_PATH_BYTES];
+    struct buf text = {0};
+
+    if (!add_variables(
+            conn, add,
+            "Variable_name IN ("
+            /* The data. */
+            "'innodb_log_group_home_dir','innodb_undo_directory',"
+            "'innodb_data_home_dir','innodb_data_file_path',"
+            "'innodb_doublewrite_dir','aria_log_dir_path','log_bin_basename',"
+            "'log_bin_index','relay_log_basename','relay_log_index',"
+            /* What the server does not start without. */
+            "'log_error','slow_query_log_file','general_log_file','socket',"
+            "'pid_file','tmpdir','innodb_tmpdir','secure_file_priv',"
+            "'innodb_temp_tablespaces_dir',"
+            /* Keys and certificates. */
+            "'file_key_management_filename','file_key_management_filekey',"
+            "'keyring_file_data','keyring_encrypted_file_data') OR "
+            "Variable_name REGEXP 'ssl_(ca|cert|crl|key)$'",
+            &text))
+        return OCF_FAIL(ocf, 1, "cannot query the server: %s",
+                        mysql_conn_error(conn));
+    if (!mysql_conn_is_mariadb(conn) &&
+        mysql_conn_exec(conn, "SELECT status_value AS path FROM "
+                              "performance_schema.keyring_component_status "
+                              "WHERE status_key='Data_file'"))
+        add(&text, "keyring_file_data", mysql_conn_text(conn, "path"));
+    add(&text, "own_file", ocf_text(ocf, MYSQL_CONFIG));
+    if (mysql_paths_option(ocf, "init_file", path))
+        add(&text, "own_file", path);
+    return save(ocf, "hotwarm.layout", &text);
+}
+
+int mysql_copy_input_install(const struct ocf *ocf)
+{
+    static const char *const names[] = {
+        "innodb_log_group_home_dir", "innodb_undo_directory",
+        "innodb_data_home_dir", "innodb_data_file_path", "aria_log_dir_path"};
+    char value[MYSQL_PATH_BYTES];
+    struct buf text = {0};
+
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (mysql_paths_option(ocf, names[i], value))
+            add(&text, names[i], value);
+    }
+    if (mysql_paths_option(ocf, "log_bin", value)) {
+        /* The server drops an extension. */
+        char *dot = strrchr(value, '.');
+
+        if (dot != NULL && strchr(dot, '/') == NULL)
+            *dot = '\0';
+        add(&text, "log_bin_basename", value);
+    }
+    return save(ocf, "hotwarm.layout", &text);
+}
+
+/* CLONE compares these with the donor's, although they say nothing about the files. */
+#define COMPARED                                                               \
+    "'character_set_server','collation_server','character_set_filesystem'"
+
+static void add_option(struct buf *text, const char *name, const char *value)
+{
+    buf_printf(text, "loose-%s=\"", name);
+    for (; *value != '\0'; value++) {
+        if (strchr("\\\"\n", *value) != NULL)
+            buf_u8(text, '\\');
+        buf_u8(text, *value == '\n' ? 'n' : (uint8_t)*value);
+    }
+    buf_printf(text, "\"\n");
+}
+
+static int write_options(const struct mysql_session *session, const char *donor)
+{
+    char plugins[MYSQL_PATH_BYTES];
+    struct mysql_conn *remote;
+    struct buf text = {0};
+
+    buf_printf(&text, "[mysqld]\n");
+    if (!add_variables(session->conn, add_option,
+                       "Variable_name IN (" COMPARED ",'basedir','plugin_dir',"
+                       "'character_sets_dir','lc_messages_dir',"
+                       "'lower_case_table_names','innodb_page_size',"
+                       "'innodb_use_native_aio','tls_version') OR "
+                       "Variable_name REGEXP '^(clone_|keyring_[a-z]+_)'",
+                       &text)) {
+        buf_free(&text);
+        return OCF_FAIL(session->ocf, 1, "cannot query the server: %s",
+                        mysql_conn_error(session->conn));
+    }
+    /* The keys of encrypted tables are encrypted again, with this node's keyring. */
+    if (mysql_paths_option(session->ocf, "early_plugin_load", plugins))
+        add_option(&text, "early_plugin_load", plugins);
+    /* If the donor does not answer, CLONE will say why. */
+    remote = mysql_account_open_donor(session->database, donor);
+    if (remote != NULL)
+        add_variables(remote, add_option, "Variable_name IN (" COMPARED ")",
+                      &text);
+    mysql_conn_close(remote);
+    mysql_conn_set_deadline(session->conn, session->database->deadline_ms);
+    return save(session->ocf, "hotwarm.options", &text);
+}
+
+int mysql_copy_input_clone(const struct mysql_session *session,
+                           const char *donor, int64_t rate_mb)
+{
+    const struct ocf *ocf = session->ocf;
+    struct mysql_conn *conn = session->conn;
+    const char *address = database_address(session->database, donor);
+    const char *password = mysql_account_password(ocf, conn);
+    const int64_t port = ocf_number(ocf, MYSQL_REPLICATION_PORT);
+    char path[MYSQL_PATH_BYTES];
+    struct buf text = {0};
+
+    if (password == NULL || write_options(session, donor) != 0)
+        return 1;
+    mysql_paths_file(ocf, MYSQL_IN_DATA, MYSQL_COPY_DIRECTORY "/new", path);
+    buf_printf(&text,
+               "SET GLOBAL clone_max_data_bandwidth=%" PRId64 ";\n"
+               "SET GLOBAL clone_valid_donor_list='%s:%" PRId64 "';\n"
+               "CLONE INSTANCE FROM %s@'%s':%" PRId64
+               " IDENTIFIED BY %s DATA DIRECTORY=%s;\n",
+               rate_mb, address, port, mysql_account_clone_user(ocf, conn),
+               address, port, password, mysql_conn_quote(conn, path));
+    return save(ocf, "hotwarm.statements", &text);
+}
