@@ -1,7 +1,5 @@
 #include "agents/common/cib.h"
 
-#include <signal.h>
-
 #include "agents/common/launch.h"
 
 /* Exit codes of cibadmin and env. */
@@ -9,17 +7,11 @@ enum { EXIT_DISCONNECTED = 102, EXIT_NO_SUCH = 105, EXIT_NO_PROGRAM = 127 };
 
 static enum cib_answer run(const char *const *argv, uint64_t until_ms)
 {
-    uint64_t now_ms = ocf_now_ms();
     struct launch launch;
 
-    if (launch_start(&launch, (char *const *)argv) != 0)
+    if (launch_start(&launch, (char *const *)argv) != 0 ||
+        !launch_finish(&launch, until_ms))
         return CIB_UNKNOWN;
-    launch_poll(&launch, now_ms < until_ms ? (int)(until_ms - now_ms) : 0);
-    launch_end(&launch);
-    if (!launch.ended) {
-        kill(launch.pid, SIGKILL);
-        return CIB_UNKNOWN;
-    }
     switch (launch.status) {
     case 0:
         return CIB_FOUND;

@@ -1,7 +1,6 @@
 #include "agents/common/forgotten_role.h"
 
 #include <poll.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -70,7 +69,7 @@ static void await_attribute(const struct ocf *ocf, const char *prefix,
 static bool run(const struct ocf *ocf, const char *command, const char *suffix,
                 struct launch *launch)
 {
-    uint64_t until_ms = wait_end_ms(ocf), now_ms = ocf_now_ms();
+    uint64_t until_ms = wait_end_ms(ocf);
     char name[NAME_BYTES];
 
     snprintf(name, sizeof name, "hotwarm-%s%s", ocf_instance(ocf), suffix);
@@ -79,11 +78,7 @@ static bool run(const struct ocf *ocf, const char *command, const char *suffix,
                                  "/bin/sh", "-c", command, "sh", name,
                                  own_node(), NULL}) != 0)
         return false;
-    launch_poll(launch, now_ms < until_ms ? (int)(until_ms - now_ms) : 0);
-    launch_end(launch);
-    if (!launch->ended)
-        kill(launch->pid, SIGKILL);
-    return launch->ended && launch->status == 0;
+    return launch_finish(launch, until_ms) && launch->status == 0;
 }
 
 #define UPDATER "exec attrd_updater --name \"$1\" --node \"$2\" "

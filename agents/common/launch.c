@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <poll.h>
 #include <pwd.h>
+#include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -220,6 +221,17 @@ void launch_end(struct launch *launch)
     if (launch->errors >= 0)
         close(launch->errors);
     launch->errors = -1;
+}
+
+bool launch_finish(struct launch *launch, uint64_t until_ms)
+{
+    uint64_t now = ocf_now_ms();
+
+    launch_poll(launch, now < until_ms ? (int)(until_ms - now) : 0);
+    launch_end(launch);
+    if (!launch->ended)
+        kill(launch->pid, SIGKILL);
+    return launch->ended;
 }
 
 void launch_explain(const struct ocf *ocf, const struct launch *launch)

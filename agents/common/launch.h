@@ -42,6 +42,9 @@ void launch_poll(struct launch *launch, int ms);
 
 void launch_end(struct launch *launch);
 
+/* launch_poll and launch_end. False: it still ran at `until_ms`, and was killed. */
+bool launch_finish(struct launch *launch, uint64_t until_ms);
+
 /* If the program has not ended: adds its state to the reason that was just given. */
 void launch_explain(const struct ocf *ocf, const struct launch *launch);
 

@@ -6,10 +6,9 @@
 #include <string.h>
 #include <sys/random.h>
 
+#include "agents/database/redis/paths.h"
 #include "agents/database/support/cluster_secret.h"
 #include "lib/mem.h"
-
-#define PASSWORD_FILE "password"
 
 static bool random_password(char password[REDIS_PASSWORD_BYTES])
 {
@@ -42,10 +41,11 @@ static bool cluster_password(char password[REDIS_PASSWORD_BYTES])
 static bool node_password(const struct smallfile_dir *run_dir,
                           char password[REDIS_PASSWORD_BYTES])
 {
-    smallfile_read(run_dir, PASSWORD_FILE, password, REDIS_PASSWORD_BYTES);
+    smallfile_read(run_dir, REDIS_FILE_PASSWORD, password,
+                   REDIS_PASSWORD_BYTES);
     return password[0] != '\0' ||
            (random_password(password) &&
-            smallfile_write(run_dir, PASSWORD_FILE, password) == 0);
+            smallfile_write(run_dir, REDIS_FILE_PASSWORD, password) == 0);
 }
 
 void redis_account_agent_login(const struct smallfile_dir *run_dir,

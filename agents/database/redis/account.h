@@ -30,12 +30,12 @@ void redis_account_agent_login(const struct smallfile_dir *run_dir,
                                struct redis_login *agent);
 
 /* Logs in as the agent, or else as the administrator. With `create`, it then creates the
- * agent's account. False: see redis_conn_error. */
+ * agent's account. False: see the connection's `error`. */
 bool redis_account_log_in(struct redis_conn *conn,
                           const struct redis_logins *logins, bool create);
 
 /* Creates the account of `node` on the remote server, or changes its password. False: see
- * redis_conn_error. */
+ * the connection's `error`. */
 bool redis_account_set_standby(struct redis_conn *remote, const char *node,
                                struct redis_login *login);
 

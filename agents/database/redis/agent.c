@@ -30,10 +30,7 @@ static void client_ports(void *context, unsigned ports[2])
 
     if (!redis_session_read_config(redis, why))
         return;
-    ports[0] = (unsigned)strtoul(ocf_given(redis->ocf, REDIS_PORT)
-                                     ? ocf_text(redis->ocf, REDIS_PORT)
-                                     : redis->config.values[REDIS_SET_PORT],
-                                 NULL, 10);
+    ports[0] = redis_paths_port(redis->ocf, &redis->config, false);
     ports[1] =
         (unsigned)strtoul(redis->config.values[REDIS_SET_TLS_PORT], NULL, 10);
 }
@@ -50,17 +47,12 @@ static unsigned port(void *context)
 {
     struct redis_session *redis = context;
     char why[REDIS_WHY_BYTES];
-    bool tls;
 
     /* A promotion asks before it connects to the server. */
     if (*redis->config.values[REDIS_SET_PORT] == '\0')
         redis_session_read_config(redis, why);
-    tls = redis_config_replicates_with_tls(&redis->config);
-    return (unsigned)strtoul(
-        ocf_given(redis->ocf, REDIS_PORT)
-            ? ocf_text(redis->ocf, REDIS_PORT)
-            : redis->config.values[tls ? REDIS_SET_TLS_PORT : REDIS_SET_PORT],
-        NULL, 10);
+    return redis_paths_port(redis->ocf, &redis->config,
+                            redis_config_replicates_with_tls(&redis->config));
 }
 
 static const struct database_kind kind = {.driver = &redis_driver,

@@ -14,15 +14,6 @@
 
 enum { ARGS_MAX = 16 };
 
-struct redis_conn {
-    struct ctl *ctl;
-    struct redis_tls *tls; /* NULL: not encrypted */
-    struct redis_limits limits;
-    const struct redis_renames *renames[2]; /* or NULL */
-    enum redis_failure failure;
-    char error[REDIS_WHY_BYTES];
-};
-
 static uint64_t command_deadline_ms(struct redis_limits limits)
 {
     uint64_t soon = ocf_now_ms() + limits.timeout_ms;
@@ -68,6 +59,8 @@ static struct redisReply *execute_as(struct redis_conn *conn, const char *name,
     }
     rc = ctl_command(conn->ctl, command_deadline_ms(conn->limits), argc, words,
                      &reply);
+    freeReplyObject(conn->reply);
+    conn->reply = reply;
     if (rc == 0 && reply->type != REDIS_REPLY_ERROR)
         return reply;
     snprintf(conn->error, sizeof conn->error, "%.240s",
@@ -79,8 +72,6 @@ static struct redisReply *execute_as(struct redis_conn *conn, const char *name,
     conn->failure = rc == ETIMEDOUT                   ? REDIS_TIMEOUT
                     : rc == EPIPE || rc == ECONNRESET ? REDIS_MAXCLIENTS
                                                       : failure_of(conn->error);
-    if (rc == 0)
-        freeReplyObject(reply);
     /* A late reply would be mistaken for that of the next command. */
     if (rc != 0 || conn->failure == REDIS_MAXCLIENTS) {
         ctl_close(conn->ctl);
@@ -89,8 +80,8 @@ static struct redisReply *execute_as(struct redis_conn *conn, const char *name,
     return NULL;
 }
 
-static struct redisReply *execute(struct redis_conn *conn,
-                                  const char *const *argv)
+const struct redisReply *redis_conn_ask(struct redis_conn *conn,
+                                        const char *const *argv)
 {
     static const char unknown[] = "ERR unknown command";
     const char *tried = "";
@@ -177,63 +168,40 @@ struct redis_conn *redis_conn_open_tcp(const char *host, const char *port,
     return conn_new(ctl, tls, limits);
 }
 
-void redis_conn_set_limits(struct redis_conn *conn, struct redis_limits limits)
-{
-    conn->limits = limits;
-}
-
-void redis_conn_set_renames(struct redis_conn *conn,
-                            const struct redis_renames *first,
-                            const struct redis_renames *second)
-{
-    conn->renames[0] = first;
-    conn->renames[1] = second;
-}
-
 void redis_conn_close(struct redis_conn *conn)
 {
     if (conn == NULL)
         return;
     redis_tls_close(conn->tls);
     ctl_close(conn->ctl);
+    freeReplyObject(conn->reply);
     free(conn);
-}
-
-bool redis_conn_command(struct redis_conn *conn, const char *const *argv)
-{
-    struct redisReply *reply = execute(conn, argv);
-    bool done = reply != NULL;
-
-    freeReplyObject(reply);
-    return done;
 }
 
 char *redis_conn_query(struct redis_conn *conn, const char *const *argv)
 {
-    struct redisReply *reply = execute(conn, argv);
-    char *text = NULL;
+    const struct redisReply *reply = redis_conn_ask(conn, argv);
 
-    if (reply != NULL && reply->str != NULL)
-        text = mem_copy(reply->str, reply->len + 1); /* with its NUL */
-    freeReplyObject(reply);
-    return text;
+    if (reply == NULL || reply->str == NULL)
+        return NULL;
+    return mem_copy(reply->str, reply->len + 1); /* with its NUL */
 }
 
 bool redis_conn_info(struct redis_conn *conn, struct redis_info *info)
 {
-    struct redisReply *reply = execute(conn, REDIS_ARGV("INFO"));
+    const struct redisReply *reply = redis_conn_ask(conn, REDIS_ARGV("INFO"));
     bool good = reply != NULL && reply->type == REDIS_REPLY_STRING;
 
     if (good)
         redis_info_parse(reply->str, info);
-    freeReplyObject(reply);
     return good;
 }
 
 bool redis_conn_config_get(struct redis_conn *conn, const char *name,
                            char *value, size_t size)
 {
-    struct redisReply *reply = execute(conn, REDIS_ARGV("CONFIG", "GET", name));
+    const struct redisReply *reply =
+        redis_conn_ask(conn, REDIS_ARGV("CONFIG", "GET", name));
 
     value[0] = '\0';
     if (reply == NULL)
@@ -241,50 +209,23 @@ bool redis_conn_config_get(struct redis_conn *conn, const char *name,
     if (reply->type == REDIS_REPLY_ARRAY && reply->elements == 2 &&
         reply->element[1]->type == REDIS_REPLY_STRING)
         snprintf(value, size, "%s", reply->element[1]->str);
-    freeReplyObject(reply);
     return true;
 }
 
-bool redis_conn_config_each(struct redis_conn *conn,
-                            void (*visit)(void *context, const char *name,
-                                          const char *value),
-                            void *context)
+uint64_t redis_conn_config_number(struct redis_conn *conn, const char *name)
 {
-    struct redisReply *reply = execute(conn, REDIS_ARGV("CONFIG", "GET", "*"));
+    char value[24];
 
-    if (reply == NULL)
-        return false;
-    for (size_t i = 0; i + 1 < reply->elements; i += 2) {
-        if (reply->element[i]->str != NULL &&
-            reply->element[i + 1]->str != NULL)
-            visit(context, reply->element[i]->str, reply->element[i + 1]->str);
-    }
-    freeReplyObject(reply);
-    return true;
+    return redis_conn_config_get(conn, name, value, sizeof value)
+               ? strtoull(value, NULL, 10)
+               : 0;
 }
 
-bool redis_conn_acl_each(struct redis_conn *conn,
-                         void (*visit)(void *context, const char *name),
-                         void *context)
+bool redis_conn_config_is(struct redis_conn *conn, const char *name,
+                          const char *wanted)
 {
-    struct redisReply *reply = execute(conn, REDIS_ARGV("ACL", "USERS"));
+    char value[24];
 
-    if (reply == NULL)
-        return false;
-    for (size_t i = 0; i < reply->elements; i++) {
-        if (reply->element[i]->str != NULL)
-            visit(context, reply->element[i]->str);
-    }
-    freeReplyObject(reply);
-    return true;
-}
-
-const char *redis_conn_error(const struct redis_conn *conn)
-{
-    return conn->error;
-}
-
-enum redis_failure redis_conn_failure(const struct redis_conn *conn)
-{
-    return conn->failure;
+    return redis_conn_config_get(conn, name, value, sizeof value) &&
+           strcmp(value, wanted) == 0;
 }

@@ -2,7 +2,7 @@
  *
  * WHAT
  *   Sends commands and remembers the last error. Every call returns by the deadline
- *   (lib/ctl.h). After a call returns false or NULL, redis_conn_error has the message.
+ *   (lib/ctl.h). After a call returns false or NULL, the connection's `error` has the message.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_REDIS_CONN_H
 #define HOTWARM_AGENTS_DATABASE_REDIS_CONN_H
@@ -37,7 +37,20 @@ enum redis_failure {
     REDIS_DENIED      /* NOAUTH, WRONGPASS, NOPERM */
 };
 
-struct redis_conn;
+struct redis_conn {
+    /* The caller may change these two. A command is sent under its name in renames[0]. If the
+     * server does not know that one, its name in renames[1] is tried, and then its own: during
+     * a change, servers differ. Each is NULL, or outlives the connection. */
+    const struct redis_renames *renames[2];
+    struct redis_limits limits;
+
+    enum redis_failure failure; /* the class of `error` */
+    char error[REDIS_WHY_BYTES];
+
+    struct ctl *ctl;
+    struct redis_tls *tls;    /* NULL: not encrypted */
+    struct redisReply *reply; /* to the last command */
+};
 
 /* Both return NULL with a message in `why`. The socket is reached as the user `uid`.
  * `files` is NULL for plain TCP. */
@@ -48,25 +61,17 @@ struct redis_conn *redis_conn_open_tcp(const char *host, const char *port,
                                        const struct redis_tls_files *files,
                                        struct redis_limits limits,
                                        char why[REDIS_WHY_BYTES]);
-void redis_conn_set_limits(struct redis_conn *conn, struct redis_limits limits);
 void redis_conn_close(struct redis_conn *conn); /* NULL is allowed */
-
-/* A command is sent under its name in `first`. If the server does not know that one, its
- * name in `second` is tried, and then its own: during a change, servers differ. Both must
- * outlive the connection. */
-void redis_conn_set_renames(struct redis_conn *conn,
-                            const struct redis_renames *first,
-                            const struct redis_renames *second);
 
 bool redis_conn_auth(struct redis_conn *conn, const struct redis_login *login);
 
 #define REDIS_ARGV(...) ((const char *const[]){__VA_ARGS__, NULL})
-#define REDIS_COMMAND(conn, ...)                                               \
-    redis_conn_command(conn, REDIS_ARGV(__VA_ARGS__))
+#define REDIS_COMMAND(conn, ...) redis_conn_ask(conn, REDIS_ARGV(__VA_ARGS__))
 
-/* Both run the command in `argv`, which ends with NULL. The first discards the reply; the
- * second returns it as a string, which the caller frees. */
-bool redis_conn_command(struct redis_conn *conn, const char *const *argv);
+/* Both run the command in `argv`, which ends with NULL. The first one's reply lasts until the
+ * next command; the second returns it as a string, which the caller frees. */
+const struct redisReply *redis_conn_ask(struct redis_conn *conn,
+                                        const char *const *argv);
 char *redis_conn_query(struct redis_conn *conn, const char *const *argv);
 
 bool redis_conn_info(struct redis_conn *conn, struct redis_info *info);
@@ -75,19 +80,9 @@ bool redis_conn_info(struct redis_conn *conn, struct redis_info *info);
 bool redis_conn_config_get(struct redis_conn *conn, const char *name,
                            char *value, size_t size);
 
-/* CONFIG GET *: visits each setting. */
-bool redis_conn_config_each(struct redis_conn *conn,
-                            void (*visit)(void *context, const char *name,
-                                          const char *value),
-                            void *context);
-
-/* ACL USERS: visits each account's name, in order. */
-bool redis_conn_acl_each(struct redis_conn *conn,
-                         void (*visit)(void *context, const char *name),
-                         void *context);
-
-/* The message and the class of the last error. */
-const char *redis_conn_error(const struct redis_conn *conn);
-enum redis_failure redis_conn_failure(const struct redis_conn *conn);
+/* The same for a short value. After an error, they return 0 and false. */
+uint64_t redis_conn_config_number(struct redis_conn *conn, const char *name);
+bool redis_conn_config_is(struct redis_conn *conn, const char *name,
+                          const char *wanted);
 
 #endif

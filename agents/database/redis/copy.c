@@ -42,11 +42,6 @@ static int donor_failed(const struct copy *copy, const char *why)
     return 1;
 }
 
-static int donor_conn_failed(const struct copy *copy)
-{
-    return donor_failed(copy, redis_conn_error(copy->remote));
-}
-
 /* --- replicating from the donor --- */
 
 /* Makes an isolated server a donor. A primary or a standby can be copied as it is. */
@@ -57,7 +52,7 @@ static int prepare_donor(struct copy *copy)
 
     if (!redis_conn_config_get(copy->remote, "min-replicas-to-write",
                                min_replicas, sizeof min_replicas))
-        return donor_conn_failed(copy);
+        return donor_failed(copy, copy->remote->error);
     copy->donor_isolated =
         other->master ? strcmp(min_replicas, REDIS_DONOR_MIN_REPLICAS) == 0
                       : !other->link_up;
@@ -68,8 +63,9 @@ static int prepare_donor(struct copy *copy)
         return 0;
     if (strcmp(other->master_host, REDIS_NO_PRIMARY_HOST) != 0)
         return donor_failed(copy, "its link to the primary is down");
-    return redis_replication_make_donor(copy->remote) ? 0
-                                                      : donor_conn_failed(copy);
+    return redis_replication_make_donor(copy->remote)
+               ? 0
+               : donor_failed(copy, copy->remote->error);
 }
 
 /* Unless the donor is isolated, the local server must not reconnect: a primary disconnects
@@ -91,7 +87,7 @@ static int catch_up(struct copy *copy)
     bool done = copy->donor_isolated;
 
     if (!redis_conn_info(copy->remote, other))
-        return donor_conn_failed(copy);
+        return donor_failed(copy, copy->remote->error);
     while (redis_conn_info(redis->conn, &redis->info)) {
         bool same = strcmp(info->replid.id, other->replid.id) == 0;
 
@@ -111,9 +107,9 @@ static int catch_up(struct copy *copy)
         poll(NULL, 0, info->syncing ? LONG_PAUSE_MS : PAUSE_MS);
         /* The donor's replication ID may have changed since the last INFO. */
         if (!same && !info->loading && !redis_conn_info(copy->remote, other))
-            return donor_conn_failed(copy);
+            return donor_failed(copy, copy->remote->error);
     }
-    return donor_failed(copy, redis_conn_error(redis->conn));
+    return donor_failed(copy, redis->conn->error);
 }
 
 static int transfer(struct copy *copy, const struct position *position)
@@ -130,8 +126,9 @@ static int transfer(struct copy *copy, const struct position *position)
     rc = catch_up(copy);
     /* Also get what it has sent meanwhile, such as a PING. */
     if (rc == 0 && copy->donor_isolated)
-        rc = redis_replication_stop(copy->remote) ? catch_up(copy)
-                                                  : donor_conn_failed(copy);
+        rc = redis_replication_stop(copy->remote)
+                 ? catch_up(copy)
+                 : donor_failed(copy, copy->remote->error);
     return rc;
 }
 
@@ -197,11 +194,14 @@ static int set_aside_if_diverged(struct redis_session *redis,
                : redis_old_data_set_aside(redis);
 }
 
-int redis_copy_fetch(struct redis_session *redis, const char *node,
+int redis_copy_fetch(void *context, const char *node,
                      const struct position *until)
 {
-    int rc;
+    struct redis_session *redis = context;
+    int rc = redis_observe_server(redis);
 
+    if (rc != 0)
+        return rc;
     if (redis_position_gap_cause(&redis->history) != NULL)
         return ENODATA;
     rc = set_aside_if_diverged(redis, until);
@@ -287,13 +287,18 @@ static int try_donors(struct redis_session *redis, const struct record *record,
     return rc;
 }
 
-int redis_copy_rebuild(struct redis_session *redis, const char *node)
+int redis_copy_rebuild(void *context, const char *node,
+                       char ticket[RECORD_TICKET_BYTES])
 {
+    struct redis_session *redis = context;
     char source[REDIS_HOST_BYTES];
     const struct record_node *donor;
     struct record *record;
-    int rc = report_gap(redis);
+    int rc = redis_observe_server(redis);
 
+    (void)ticket; /* no agent has to act on the donor's node */
+    if (rc == 0)
+        rc = report_gap(redis);
     if (rc != 0)
         return rc;
     record = redis_session_record(redis);

@@ -16,9 +16,9 @@
 
 #include "agents/database/redis/session.h"
 
-/* Call these after redis_observe_server. */
-int redis_copy_fetch(struct redis_session *redis, const char *node,
+int redis_copy_fetch(void *context, const char *node,
                      const struct position *until);
-int redis_copy_rebuild(struct redis_session *redis, const char *node);
+int redis_copy_rebuild(void *context, const char *node,
+                       char ticket[RECORD_TICKET_BYTES]);
 
 #endif

@@ -59,13 +59,6 @@ static const char *const plain_settings[] = {"*-policy",
 static const char *const aliases[] = {"*slave*", "*ziplist*", "lua-time-limit",
                                       NULL};
 
-static void add_running(void *settings, const char *name, const char *value)
-{
-    if (!settings_match(own_settings, name) && !settings_match(aliases, name))
-        settings_add(settings, name, value,
-                     settings_match(plain_settings, name));
-}
-
 /* `rest` is the line after the directive's name. */
 static void add_configured(void *settings, const char *name, const char *rest)
 {
@@ -77,45 +70,54 @@ static void add_configured(void *settings, const char *name, const char *rest)
         *at = (char)tolower((unsigned char)*at);
     while (redis_config_next_argument(&rest, word, sizeof word))
         buf_printf(&value, "%s%s", value.len > 0 ? " " : "", word);
-    buf_u8(&value, 0);
     /* CONFIG REWRITE adds those. */
     if (!settings_match(own_settings, lower))
-        settings_add_configured(settings, lower, (const char *)value.data);
+        settings_add_configured(settings, lower, buf_text(&value));
     explicit_bzero(word, sizeof word);
-    explicit_bzero(value.data, value.len);
+    explicit_bzero(buf_text(&value), value.len);
     buf_free(&value);
-}
-
-static void add_account(void *context, const char *name)
-{
-    static const char *const own[] = {"hotwarm-agent", "hotwarm-standby-*",
-                                      NULL};
-    struct buf *names = context;
-
-    if (!settings_match(own, name))
-        buf_printf(names, "%s%s", names->len > 0 ? " " : "", name);
 }
 
 /* Redis does not replicate them. Their rules are left out: equal ones are listed differently by
  * each server. */
 static void add_accounts(struct redis_conn *conn, struct settings *settings)
 {
+    static const char *const own[] = {"hotwarm-agent", "hotwarm-standby-*",
+                                      NULL};
+    const struct redisReply *users = REDIS_COMMAND(conn, "ACL", "USERS");
     struct buf names = {0};
-    bool listed = redis_conn_acl_each(conn, add_account, &names);
 
-    buf_u8(&names, 0);
-    if (listed)
-        settings_add(settings, "accounts", (const char *)names.data, true);
+    if (users == NULL)
+        return;
+    for (size_t i = 0; i < users->elements; i++) {
+        const char *name = users->element[i]->str;
+
+        if (name != NULL && !settings_match(own, name))
+            buf_printf(&names, "%s%s", names.len > 0 ? " " : "", name);
+    }
+    settings_add(settings, "accounts", buf_text(&names), true);
     buf_free(&names);
 }
 
 static void add_settings(const struct redis_session *redis,
                          struct settings *settings)
 {
+    const struct redisReply *all =
+        REDIS_COMMAND(redis->conn, "CONFIG", "GET", "*");
     char why[REDIS_CONFIG_WHY_BYTES];
 
-    if (!redis_conn_config_each(redis->conn, add_running, settings))
+    if (all == NULL)
         return;
+    for (size_t i = 0; i + 1 < all->elements; i += 2) {
+        const char *name = all->element[i]->str;
+        const char *value = all->element[i + 1]->str;
+
+        if (name != NULL && value != NULL &&
+            !settings_match(own_settings, name) &&
+            !settings_match(aliases, name))
+            settings_add(settings, name, value,
+                         settings_match(plain_settings, name));
+    }
     add_accounts(redis->conn, settings);
     settings->has_files =
         redis_config_each(redis_paths_config(redis->ocf), redis->config.uid,
@@ -124,31 +126,20 @@ static void add_settings(const struct redis_session *redis,
         settings_add_invalid(settings, why);
 }
 
-static int64_t number_of(const char *info, const char *name)
-{
-    const char *found = strstr(info, name);
-
-    return found != NULL ? strtoll(found + strlen(name), NULL, 10) : 0;
-}
-
-/* A primary that streams its data does not announce their size. */
 static void add_progress(struct redis_conn *conn, struct details *details)
 {
-    char *info = redis_conn_query(conn, REDIS_ARGV("INFO", "replication"));
+    struct redis_info info;
     char text[80];
-    int64_t total, done;
 
-    if (info == NULL)
+    if (!redis_conn_info(conn, &info))
         return;
-    total = number_of(info, "\nmaster_sync_total_bytes:");
-    done = number_of(info, "\nmaster_sync_read_bytes:");
-    if (total > 0)
-        snprintf(text, sizeof text, "copied %" PRId64 " of %" PRId64 " MB",
-                 done >> 20, total >> 20);
+    if (info.sync_total > 0)
+        snprintf(text, sizeof text, "copied %" PRIu64 " of %" PRIu64 " MB",
+                 info.sync_bytes >> 20, info.sync_total >> 20);
     else
-        snprintf(text, sizeof text, "copied %" PRId64 " MB", done >> 20);
+        snprintf(text, sizeof text, "copied %" PRIu64 " MB",
+                 info.sync_bytes >> 20);
     details_add(details, "progress", text);
-    free(info);
 }
 
 void redis_describe(void *context, struct details *details)
@@ -158,10 +149,9 @@ void redis_describe(void *context, struct details *details)
 
     if (redis->conn == NULL)
         return;
-    redis_conn_set_limits(
-        redis->conn, (struct redis_limits){
-                         .deadline_ms = budget_within_ms(
-                             redis->database, BUDGET_WAIT, DETAILS_WAIT_MS)});
+    redis->conn->limits = (struct redis_limits){
+        .deadline_ms =
+            budget_within_ms(redis->database, BUDGET_WAIT, DETAILS_WAIT_MS)};
     snprintf(offset, sizeof offset, "%" PRIu64, redis->info.replid.offset);
     if (redis->info.syncing)
         add_progress(redis->conn, details);

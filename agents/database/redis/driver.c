@@ -15,12 +15,47 @@
 #include "agents/database/redis/sync.h"
 
 enum { PAUSE_MS = 10, BACKLOG_TIMEOUT_MS = 20, PRIMARY_TIMEOUT_MS = 5000 };
+enum { RENEW_TIMEOUT_MS = 1000 };
 
-static int status(void *context, struct driver_status *result)
+/* Changes the standby's password (account.h), and returns its lag in bytes. While the
+ * replication link is up, it is not an error if the primary does not answer. */
+static uint64_t renew_password(struct redis_session *redis, const char *node)
 {
-    int rc = redis_observe_server(context);
+    char why[REDIS_WHY_BYTES];
+    struct redis_info other, own;
+    struct redis_login login = {.user = ""};
+    struct redis_conn *remote =
+        redis_replication_connect(redis, node, RENEW_TIMEOUT_MS, &other, why);
+    uint64_t behind = 0;
 
-    return rc != 0 ? rc : redis_status_get(context, result);
+    if (remote != NULL && strcmp(other.replid.id, redis->info.replid.id) == 0) {
+        if (redis_account_set_standby(remote, redis->database->self, &login))
+            redis_replication_set_login(redis, &login);
+        if (redis_conn_info(redis->conn, &own) &&
+            other.replid.offset > own.replid.offset)
+            behind = other.replid.offset - own.replid.offset;
+    }
+    explicit_bzero(&login, sizeof login);
+    redis_conn_close(remote);
+    return behind;
+}
+
+static int upkeep_and_report(void *context, struct driver_status *status)
+{
+    struct redis_session *redis = context;
+    const struct redis_info *info = &redis->info;
+    uint64_t behind = 0;
+    int rc = redis_observe_server(redis);
+
+    if (rc == 0)
+        rc = redis_observe_save(redis, redis->history.state);
+    if (rc != 0)
+        return rc;
+    if (redis->history.state != REDIS_PRIMARY && info->link_up &&
+        !info->syncing && !redis_status_is_silent(redis))
+        behind = renew_password(
+            redis, database_node(redis->database, info->master_host));
+    return redis_status_read(redis, behind, status);
 }
 
 static int demote(void *context)
@@ -126,33 +161,6 @@ static int follow(void *context, const char *node)
     return rc;
 }
 
-static int fetch(void *context, const char *node, const struct position *until)
-{
-    int rc = redis_observe_server(context);
-
-    return rc != 0 ? rc : redis_copy_fetch(context, node, until);
-}
-
-static int rebuild(void *context, const char *node,
-                   char ticket[RECORD_TICKET_BYTES])
-{
-    int rc = redis_observe_server(context);
-
-    (void)ticket; /* no agent has to act on the donor's node */
-    return rc != 0 ? rc : redis_copy_rebuild(context, node);
-}
-
-static int set_sync(void *context, const struct driver_sync *sync)
-{
-    struct redis_session *redis = context;
-    /* If there is a connection, the caller has just read the status. */
-    int rc = redis->conn == NULL ? redis_observe_server(redis) : 0;
-
-    return rc != 0 || !redis_observe_is_primary(redis)
-               ? rc
-               : redis_sync_set(redis, sync);
-}
-
 /* Until the new AOF is complete, no write would survive a restart. */
 static int await_aof(struct redis_session *redis)
 {
@@ -186,8 +194,7 @@ static int create_backlog(struct redis_session *redis)
         return database_trouble(redis->database, "%.250s", why);
     if (redis_account_log_in(conn, &redis->logins, false) &&
         REDIS_COMMAND(conn, "REPLCONF", "capa", "eof")) {
-        limits.timeout_ms = BACKLOG_TIMEOUT_MS;
-        redis_conn_set_limits(conn, limits);
+        conn->limits.timeout_ms = BACKLOG_TIMEOUT_MS;
         REDIS_COMMAND(conn, "PSYNC", "?", "-1");
     }
     /* After this round trip, the server reads the PSYNC before any further command. */
@@ -236,11 +243,11 @@ static int promote(void *context, uint64_t term)
     return rc != 0 ? rc : redis_observe_server(redis);
 }
 
-const struct driver redis_driver = {.status = status,
+const struct driver redis_driver = {.status = upkeep_and_report,
                                     .describe = redis_describe,
                                     .demote = demote,
                                     .follow = follow,
-                                    .fetch = fetch,
-                                    .rebuild = rebuild,
-                                    .set_sync = set_sync,
+                                    .fetch = redis_copy_fetch,
+                                    .rebuild = redis_copy_rebuild,
+                                    .set_sync = redis_sync_set,
                                     .promote = promote};

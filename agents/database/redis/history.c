@@ -8,10 +8,10 @@
 #include <unistd.h>
 
 #include "agents/common/as_user.h"
+#include "agents/database/redis/paths.h"
 #include "agents/database/support/durable.h"
 #include "agents/database/support/smallfile.h"
 
-#define FILE_NAME "hotwarm.history"
 #define HEAD "format 1\nstate "
 
 enum { TEXT_BYTES = 4096 };
@@ -133,11 +133,11 @@ void redis_history_load(struct redis_history *history,
     char text[TEXT_BYTES], *rest = text, *line;
 
     *history = (struct redis_history){.state = REDIS_UNKNOWN};
-    if (!smallfile_read(&data, FILE_NAME, text, sizeof text) &&
+    if (!smallfile_read(&data, REDIS_FILE_HISTORY, text, sizeof text) &&
         errno == EACCES) {
-        hand_over(&data, FILE_NAME ".new");
-        hand_over(&data, FILE_NAME);
-        smallfile_read(&data, FILE_NAME, text, sizeof text);
+        hand_over(&data, REDIS_FILE_HISTORY ".new");
+        hand_over(&data, REDIS_FILE_HISTORY);
+        smallfile_read(&data, REDIS_FILE_HISTORY, text, sizeof text);
     }
     if (strncmp(text, "format 1\n", 9) != 0)
         return;
@@ -168,13 +168,13 @@ int redis_history_save(const struct redis_history *history,
         len += (size_t)snprintf(text + len, sizeof text - len, "%s %s\n",
                                 fields[i].name, value);
     }
-    smallfile_read(&data, FILE_NAME, old, sizeof old);
+    smallfile_read(&data, REDIS_FILE_HISTORY, old, sizeof old);
     if (strcmp(old, text) == 0)
         return 0;
     /* Always the whole buffer, so that the file never grows. */
     rc = as_user_begin(&user, data.uid, data.gid);
     if (rc == 0)
-        rc = durable_write(data.path, FILE_NAME, text, sizeof text,
+        rc = durable_write(data.path, REDIS_FILE_HISTORY, text, sizeof text,
                            DURABLE_KEEP_SPARE);
     as_user_end(&user);
     return rc;

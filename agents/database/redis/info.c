@@ -114,6 +114,7 @@ void redis_info_parse(const char *text, struct redis_info *info)
         .link_up = equals(text, "master_link_status", "up"),
         .syncing = equals(text, "master_sync_in_progress", "1"),
         .sync_bytes = number(text, "master_sync_read_bytes"),
+        .sync_total = number(text, "master_sync_total_bytes"),
         .writable = equals(text, "slave_read_only", "0"),
         .silent_s = number(text, equals(text, "master_sync_in_progress", "1")
                                      ? "master_sync_last_io_seconds_ago"

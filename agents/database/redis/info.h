@@ -33,6 +33,7 @@ struct redis_info {
     bool link_up;
     bool syncing;        /* a full resynchronization is in progress */
     uint64_t sync_bytes; /* how much of it has arrived */
+    uint64_t sync_total; /* 0: the primary streams it, and announces no size */
     bool writable;       /* replica-read-only no */
     uint64_t silent_s;   /* since data last arrived from the primary */
 

@@ -6,7 +6,6 @@
 
 #include "agents/database/redis/paths.h"
 #include "agents/database/redis/session.h"
-#include "agents/database/redis/version.h"
 #include "agents/database/report/inventory.h"
 
 /* A server that the agent has not started usually has no socket, but a port. */
@@ -22,8 +21,7 @@ static struct redis_conn *connect_to(const struct redis_session *redis,
         conn = redis_conn_open_tcp(database_address(database, database->self),
                                    port, NULL, limits, why);
     if (conn != NULL)
-        redis_conn_set_renames(conn, &redis->config.renames,
-                               &redis->config.renames);
+        conn->renames[0] = conn->renames[1] = &redis->config.renames;
     return conn;
 }
 
@@ -73,9 +71,7 @@ void redis_inventory_take(const struct database *database,
     struct redis_session *redis;
     struct redis_conn *conn = NULL;
 
-    if (redis_version_is_too_old(database->ocf,
-                                 redis_paths_binary(database->ocf),
-                                 redis_paths_uid(database->ocf), why))
+    if (redis_paths_is_too_old(database->ocf, why))
         inventory_warn(inventory, "%s.", why);
     if (!inventory->running)
         return;
@@ -88,7 +84,7 @@ void redis_inventory_take(const struct database *database,
         read_overrides(conn, inventory);
     } else {
         inventory_warn(inventory, "The server cannot be queried: %s.",
-                       conn != NULL ? redis_conn_error(conn) : why);
+                       conn != NULL ? conn->error : why);
     }
     redis_conn_close(conn);
     redis_session_leave(redis);

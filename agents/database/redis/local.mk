@@ -28,5 +28,4 @@ driver_sources += \
 	agents/database/redis/start.c agents/database/redis/start.h \
 	agents/database/redis/status.c agents/database/redis/status.h \
 	agents/database/redis/sync.c agents/database/redis/sync.h \
-	agents/database/redis/tls.c agents/database/redis/tls.h \
-	agents/database/redis/version.c agents/database/redis/version.h
+	agents/database/redis/tls.c agents/database/redis/tls.h

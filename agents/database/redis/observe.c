@@ -187,14 +187,8 @@ bool redis_observe_lacks_aof(const struct redis_session *redis)
 
 static bool fsyncs_each_write(struct redis_session *redis)
 {
-    char appendfsync[16], skip_on_rewrite[8];
-
-    return redis_conn_config_get(redis->conn, "appendfsync", appendfsync,
-                                 sizeof appendfsync) &&
-           strcmp(appendfsync, "always") == 0 &&
-           redis_conn_config_get(redis->conn, "no-appendfsync-on-rewrite",
-                                 skip_on_rewrite, sizeof skip_on_rewrite) &&
-           strcmp(skip_on_rewrite, "no") == 0;
+    return redis_conn_config_is(redis->conn, "appendfsync", "always") &&
+           redis_conn_config_is(redis->conn, "no-appendfsync-on-rewrite", "no");
 }
 
 /* The server writes its AOF buffer before it answers INFO, unless an fsync is still
@@ -256,7 +250,6 @@ int redis_observe_save(struct redis_session *redis, enum redis_state state)
     rc = redis_history_save(history, &redis->config);
     if (rc == 0)
         return 0;
-    ocf_reason(redis->ocf, "cannot write %s/hotwarm.history: %s",
-               redis_session_dir(redis), strerror(rc));
-    return 1;
+    return OCF_FAIL(redis->ocf, 1, "cannot write %s/hotwarm.history: %s",
+                    redis_session_dir(redis), strerror(rc));
 }

@@ -15,15 +15,11 @@
 
 #include "agents/common/as_user.h"
 #include "agents/database/redis/observe.h"
+#include "agents/database/redis/paths.h"
 #include "agents/database/support/budget.h"
 #include "agents/database/support/durable.h"
 
 enum { PAUSE_MS = 20, KEPT_DIRS = 3, COPY_BYTES = 1 << 30 };
-
-#define PREFIX "hotwarm.kept-"
-
-/* The directory until it is complete. */
-#define DRAFT "hotwarm.keeping"
 
 /* --- files: all of this runs as the server's user --- */
 
@@ -95,17 +91,6 @@ static bool remove_tree(const struct smallfile_dir *data, const char *name)
     return nftw(path, remove_entry, 4, FTW_DEPTH | FTW_PHYS | FTW_MOUNT) == 0;
 }
 
-static void remove_oldest(const struct smallfile_dir *data)
-{
-    char name[OLD_DATA_NAME_BYTES];
-    size_t age = KEPT_DIRS;
-
-    while (old_data_find(data, PREFIX, age, name)) {
-        if (!remove_tree(data, name))
-            age++; /* it is still there */
-    }
-}
-
 static int keep(const struct redis_config *config, bool aof, const char *kept)
 {
     const char *dir = config->values[REDIS_SET_DIR];
@@ -113,9 +98,9 @@ static int keep(const struct redis_config *config, bool aof, const char *kept)
     char from[REDIS_PATH_BYTES], to[REDIS_PATH_BYTES], draft[REDIS_PATH_BYTES];
     int rc;
 
-    snprintf(draft, sizeof draft, "%s/" DRAFT, dir);
+    snprintf(draft, sizeof draft, "%s/" REDIS_FILE_KEEPING, dir);
     snprintf(from, sizeof from, "%s/%s", dir, name);
-    snprintf(to, sizeof to, "%s/" DRAFT "/%s", dir, name);
+    snprintf(to, sizeof to, "%s/" REDIS_FILE_KEEPING "/%s", dir, name);
     if (aof)
         rc = mkdir(draft, 0700) == 0 ? link_into(from, to, NULL) : errno;
     else
@@ -130,17 +115,21 @@ int redis_old_data_link(const struct redis_config *config, bool aof,
                         char kept[OLD_DATA_NAME_BYTES])
 {
     const struct smallfile_dir data = redis_config_dir(config);
+    char oldest[OLD_DATA_NAME_BYTES];
+    size_t age = KEPT_DIRS;
     struct as_user user;
     int rc = as_user_begin(&user, data.uid, data.gid);
 
-    old_data_name(&data, PREFIX, kept);
+    old_data_name(&data, REDIS_FILE_KEPT, kept);
     if (rc == 0) {
-        remove_tree(&data, DRAFT);
+        remove_tree(&data, REDIS_FILE_KEEPING);
         rc = keep(config, aof, kept);
-        if (rc == 0)
-            remove_oldest(&data);
-        else
-            remove_tree(&data, DRAFT);
+        if (rc != 0)
+            remove_tree(&data, REDIS_FILE_KEEPING);
+    }
+    while (rc == 0 && old_data_find(&data, REDIS_FILE_KEPT, age, oldest)) {
+        if (!remove_tree(&data, oldest))
+            age++; /* it is still there */
     }
     as_user_end(&user);
     return rc;
@@ -165,8 +154,22 @@ static int await_background_save(struct redis_session *redis)
 /* With replica-serve-stale-data no, a replica without a primary refuses BGSAVE. */
 static int save_in_background(struct redis_session *redis)
 {
-    int restored, rc = redis_session_serve_stale_data(redis);
+    char serves[8];
+    int restored, rc = 0;
 
+    if (!redis_conn_config_get(redis->conn, REDIS_SERVE_STALE, serves,
+                               sizeof serves))
+        return redis_session_fail(redis, "cannot query the server");
+    if (strcmp(serves, "no") == 0) {
+        rc = smallfile_write(&redis->run_dir, REDIS_FILE_STALE,
+                             redis->info.run_id);
+        if (rc != 0)
+            rc = OCF_FAIL(redis->ocf, 1, "cannot write to %.80s: %s",
+                          redis->run_path, strerror(rc));
+        else if (!REDIS_COMMAND(redis->conn, "CONFIG", "SET", REDIS_SERVE_STALE,
+                                "yes"))
+            rc = redis_session_fail(redis, "cannot set " REDIS_SERVE_STALE);
+    }
     if (rc == 0 && !REDIS_COMMAND(redis->conn, "BGSAVE"))
         rc = redis_session_fail(
             redis, "cannot save data that may exist only on this node");
@@ -188,11 +191,10 @@ static int save_dataset(struct redis_session *redis)
     if (rc != 0 ||
         !(info->aof_enabled ? info->aof_write_failed : info->save_failed))
         return rc;
-    ocf_reason(redis->ocf,
-               "cannot save data that may exist only on this node: "
-               "check the free space in %s",
-               redis_session_dir(redis));
-    return 1;
+    return OCF_FAIL(redis->ocf, 1,
+                    "cannot save data that may exist only on this node: "
+                    "check the free space in %s",
+                    redis_session_dir(redis));
 }
 
 int redis_old_data_set_aside(struct redis_session *redis)
@@ -209,13 +211,13 @@ int redis_old_data_set_aside(struct redis_session *redis)
     if (rc != 0)
         return rc;
     rc = redis_old_data_link(&redis->config, redis->info.aof_enabled, kept);
-    if (rc != 0) {
-        ocf_reason(redis->ocf, "cannot set aside the old data in %s/%s: %s",
-                   data.path, kept, strerror(rc));
-        return 1;
-    }
+    if (rc != 0)
+        return OCF_FAIL(redis->ocf, 1,
+                        "cannot set aside the old data in %s/%s: %s", data.path,
+                        kept, strerror(rc));
     old_data_report(redis->ocf, &data, kept);
-    for (size_t age = KEPT_DIRS; old_data_find(&data, PREFIX, age, kept); age++)
+    for (size_t age = KEPT_DIRS;
+         old_data_find(&data, REDIS_FILE_KEPT, age, kept); age++)
         ocf_log(redis->ocf, LOG_WARNING,
                 "the server's user cannot remove older data: rm -r %s/%s",
                 data.path, kept);

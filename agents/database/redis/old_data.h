@@ -1,8 +1,7 @@
 /* old_data: sets aside data that may exist only on this node, before a copy replaces them.
  *
  * WHAT
- *   They go to hotwarm.kept-DATE in the data directory. Each such directory is as large as
- *   the database, so only the newest three remain.
+ *   Each set is as large as the database, so only the newest remain (paths.h).
  *
  * INVARIANTS (tests/ocf/run-redis-safety)
  *   Writes made by hand on a standby are in the files that were set aside.

@@ -10,13 +10,14 @@
 #include <unistd.h>
 
 #include "agents/common/as_user.h"
+#include "agents/common/launch.h"
 #include "agents/database/redis/param.h"
-#include "agents/database/redis/version.h"
+#include "agents/database/support/budget.h"
 #include "agents/database/support/startup.h"
 #include "agents/database/support/unmanaged.h"
 #include "lib/result.h"
 
-enum { NOBODY = 65534 };
+enum { NOBODY = 65534, LEAST_MAJOR = 7 };
 
 const char *redis_paths_binary(const struct ocf *ocf)
 {
@@ -62,6 +63,39 @@ void redis_paths_socket(const struct ocf *ocf, char *path, size_t size)
              ocf_text(ocf, REDIS_SOCKET));
 }
 
+unsigned redis_paths_port(const struct ocf *ocf,
+                          const struct redis_config *config, bool tls)
+{
+    const char *configured =
+        config->values[tls ? REDIS_SET_TLS_PORT : REDIS_SET_PORT];
+
+    return (unsigned)atoi(ocf_given(ocf, REDIS_PORT) ? ocf_text(ocf, REDIS_PORT)
+                                                     : configured);
+}
+
+bool redis_paths_is_too_old(const struct ocf *ocf, char why[OCF_REASON_MAX + 1])
+{
+    const char *const command[] = {"/bin/sh", "-c", "exec \"$0\" --version >&2",
+                                   redis_paths_binary(ocf), NULL};
+    const char *version;
+    struct launch launch;
+
+    if (launch_start_as(&launch, (char *const *)command, redis_paths_uid(ocf),
+                        -1) != 0)
+        return false;
+    launch.word = " v=";
+    launch_finish(&launch, budget_action_ms(ocf, BUDGET_QUICK));
+    version = strstr(launch.line, " v=");
+    if (version == NULL || strtoul(version + 3, NULL, 10) >= LEAST_MAJOR)
+        return false;
+    version += 3;
+    snprintf(why, OCF_REASON_MAX + 1,
+             "Redis %.*s is too old: install Redis 7.0 or later, or Valkey "
+             "(RHEL 9: dnf module switch-to redis:7)",
+             (int)strspn(version, "0123456789."), version);
+    return true;
+}
+
 /* The server would read it as part of the first directive. */
 static bool has_byte_order_mark(const char *path, uid_t uid)
 {
@@ -92,39 +126,20 @@ static bool is_users_directory(const struct redis_config *config)
     return allowed;
 }
 
-static int check_ports(const struct ocf *ocf, const struct redis_config *config)
-{
-    const char *path = redis_paths_config(ocf);
-    int plain = atoi(config->values[REDIS_SET_PORT]);
-    int port = ocf_given(ocf, REDIS_PORT) ? atoi(ocf_text(ocf, REDIS_PORT))
-               : redis_config_replicates_with_tls(config)
-                   ? atoi(config->values[REDIS_SET_TLS_PORT])
-                   : plain;
-
-    if (port == 0)
-        ocf_reason(
-            ocf, "%.60s: set %s: the other nodes need it to connect", path,
-            redis_config_replicates_with_tls(config) ? "tls-port" : "port");
-    else if (redis_config_replicates_with_tls(config) && port == plain)
-        ocf_reason(ocf,
-                   "port %d is both the TLS port and the plain port: change "
-                   "one of them in %.60s",
-                   port, path);
-    else
-        return OCF_SUCCESS;
-    return OCF_ERR_INSTALLED;
-}
-
-static int check_files(const struct ocf *ocf, struct redis_config *config)
+static int check_config(const struct ocf *ocf, struct redis_config *config)
 {
     char why[REDIS_CONFIG_WHY_BYTES];
     const char *path = redis_paths_config(ocf);
     const char *dir = config->values[REDIS_SET_DIR];
     struct stat st;
+    bool tls;
+    int port;
 
     if (redis_config_read(path, redis_paths_uid(ocf), config, why) != 0)
-        ocf_reason(ocf, "%s", why);
-    else if (has_byte_order_mark(path, config->uid))
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED, "%s", why);
+    tls = redis_config_replicates_with_tls(config);
+    port = (int)redis_paths_port(ocf, config, tls);
+    if (has_byte_order_mark(path, config->uid))
         ocf_reason(ocf,
                    "%.60s: save it without a byte-order mark: the server "
                    "cannot read it",
@@ -139,14 +154,22 @@ static int check_files(const struct ocf *ocf, struct redis_config *config)
             ocf,
             "the user %.24s cannot write to dir \"%.50s\": change its owner",
             redis_paths_user(ocf), dir);
+    else if (port == 0)
+        ocf_reason(ocf, "%.60s: set %s: the other nodes need it to connect",
+                   path, tls ? "tls-port" : "port");
+    else if (tls && port == atoi(config->values[REDIS_SET_PORT]))
+        ocf_reason(ocf,
+                   "port %d is both the TLS port and the plain port: change "
+                   "one of them in %.60s",
+                   port, path);
     else
-        return check_ports(ocf, config);
+        return OCF_SUCCESS;
     return OCF_ERR_INSTALLED;
 }
 
 int redis_paths_check(const struct ocf *ocf)
 {
-    char why[REDIS_VERSION_WHY_BYTES];
+    char why[OCF_REASON_MAX + 1];
     struct redis_config config;
     int code;
 
@@ -157,10 +180,9 @@ int redis_paths_check(const struct ocf *ocf)
         return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
                         "user=\"%.80s\": this node has no such user",
                         redis_paths_user(ocf));
-    if (redis_version_is_too_old(ocf, redis_paths_binary(ocf),
-                                 redis_paths_uid(ocf), why))
+    if (redis_paths_is_too_old(ocf, why))
         return OCF_FAIL(ocf, OCF_ERR_INSTALLED, "%s", why);
-    code = check_files(ocf, &config);
+    code = check_config(ocf, &config);
     explicit_bzero(&config, sizeof config);
     return code;
 }

@@ -11,22 +11,14 @@
 
 enum { SAMPLE_BYTES = 256, NAME_BYTES = 600, LONG_PATH_BYTES = 1800 };
 
-static void aof_path(const struct redis_config *config, const char *name,
+/* A file in the AOF's directory. */
+static void aof_path(const struct redis_config *config, const char *prefix,
+                     const char *name, const char *suffix,
                      char path[LONG_PATH_BYTES])
 {
-    snprintf(path, LONG_PATH_BYTES, "%s/%s/%s", config->values[REDIS_SET_DIR],
-             config->values[REDIS_SET_APPENDDIRNAME], name);
-}
-
-/* The file that has `prefix` and `suffix` around appendfilename. */
-static void named_path(const struct redis_config *config, const char *prefix,
-                       const char *suffix, char path[LONG_PATH_BYTES])
-{
-    char name[NAME_BYTES];
-
-    snprintf(name, sizeof name, "%.20s%s%.20s", prefix,
-             config->values[REDIS_SET_APPENDFILENAME], suffix);
-    aof_path(config, name, path);
+    snprintf(path, LONG_PATH_BYTES, "%s/%s/%s%s%s",
+             config->values[REDIS_SET_DIR],
+             config->values[REDIS_SET_APPENDDIRNAME], prefix, name, suffix);
 }
 
 /* Returns -1 unless it is a regular file: the server's user can put anything there. */
@@ -77,7 +69,8 @@ static FILE *open_manifest(const struct redis_config *config)
     FILE *manifest;
     int fd;
 
-    named_path(config, "", ".manifest", path);
+    aof_path(config, "", config->values[REDIS_SET_APPENDFILENAME], ".manifest",
+             path);
     fd = open_file(config, path, &size);
     manifest = fd >= 0 ? fdopen(fd, "r") : NULL;
     if (fd >= 0 && manifest == NULL)
@@ -97,7 +90,7 @@ static bool next_entry(const struct redis_config *config, FILE *manifest,
     while (line[0] != '#' && redis_config_next_argument(&at, key, sizeof key) &&
            redis_config_next_argument(&at, value, sizeof value)) {
         if (strcmp(key, "file") == 0)
-            aof_path(config, value, entry->path);
+            aof_path(config, "", value, "", entry->path);
         else if (strcmp(key, "seq") == 0)
             entry->number = (unsigned)strtoul(value, NULL, 10);
         else if (strcmp(key, "type") == 0)
@@ -192,7 +185,8 @@ bool redis_persistence_has_aof(const struct redis_config *config)
 {
     char path[LONG_PATH_BYTES];
 
-    named_path(config, "", ".manifest", path);
+    aof_path(config, "", config->values[REDIS_SET_APPENDFILENAME], ".manifest",
+             path);
     if (access(path, F_OK) == 0)
         return true;
     snprintf(path, sizeof path, "%s/%s", config->values[REDIS_SET_DIR],
@@ -204,7 +198,8 @@ bool redis_persistence_has_temp_aof(const struct redis_config *config)
 {
     char path[LONG_PATH_BYTES];
 
-    named_path(config, "temp-", ".incr", path);
+    aof_path(config, "temp-", config->values[REDIS_SET_APPENDFILENAME], ".incr",
+             path);
     return access(path, F_OK) == 0;
 }
 

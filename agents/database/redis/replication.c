@@ -45,7 +45,7 @@ static bool get_tls_files(struct redis_conn *local, const char *dir,
            get_path(local, "tls-ca-cert-dir", dir, tls->ca_dir);
 }
 
-/* The replication port, and whether it uses TLS. False: see redis_conn_error. */
+/* The replication port, and whether it uses TLS. False: see the connection's `error`. */
 static bool get_port(struct redis_conn *local, char port[PORT_BYTES],
                      bool *encrypted)
 {
@@ -68,20 +68,6 @@ static bool needs_full_copy(const struct redis_info *own,
              own->replid.offset > other->replid2.offset));
 }
 
-/* A replica discards its data before it finds that it cannot load a copy, and then asks for
- * the next one. */
-static bool is_too_new(const struct redis_info *own,
-                       const struct redis_info *other,
-                       char why[REDIS_WHY_BYTES])
-{
-    if (redis_info_can_load(own, other) || !needs_full_copy(own, other))
-        return false;
-    snprintf(why, REDIS_WHY_BYTES,
-             "%s cannot load a copy from %s: upgrade this node", own->version,
-             other->version);
-    return true;
-}
-
 struct redis_conn *redis_replication_connect(struct redis_session *redis,
                                              const char *node,
                                              uint64_t timeout_ms,
@@ -102,21 +88,27 @@ struct redis_conn *redis_replication_connect(struct redis_session *redis,
             redis_conn_open_tcp(database_address(redis->database, node), port,
                                 encrypted ? &tls : NULL, limits, why);
     else
-        snprintf(why, REDIS_WHY_BYTES, "%s", redis_conn_error(redis->conn));
+        snprintf(why, REDIS_WHY_BYTES, "%s", redis->conn->error);
     explicit_bzero(&tls, sizeof tls);
     if (remote == NULL)
         return NULL;
-    redis_conn_set_renames(remote, &redis->config.renames, &redis->renames);
-    if (redis_account_log_in(remote, &redis->logins, false) &&
-        redis_conn_info(remote, other) &&
-        redis_start_is_managed(remote, &answered)) {
-        if (!is_too_new(&redis->info, other, why))
-            return remote;
-    } else {
+    remote->renames[0] = &redis->config.renames;
+    remote->renames[1] = &redis->renames;
+    if (!redis_account_log_in(remote, &redis->logins, false) ||
+        !redis_conn_info(remote, other) ||
+        !redis_start_is_managed(remote, &answered))
         snprintf(why, REDIS_WHY_BYTES, "%s",
                  answered ? "its server was not started by the cluster"
-                          : redis_conn_error(remote));
-    }
+                          : remote->error);
+    /* A replica discards its data before it finds that it cannot load a copy, and then asks
+     * for the next one. */
+    else if (!redis_info_can_load(&redis->info, other) &&
+             needs_full_copy(&redis->info, other))
+        snprintf(why, REDIS_WHY_BYTES,
+                 "%s cannot load a copy from %s: upgrade this node",
+                 redis->info.version, other->version);
+    else
+        return remote;
     redis_conn_close(remote);
     return NULL;
 }
@@ -171,11 +163,10 @@ int redis_replication_start(struct redis_session *redis, const char *node,
     bool encrypted, done;
 
     if (!redis_account_set_standby(remote, redis->database->self, &login)) {
-        if (redis_conn_failure(remote) != REDIS_FAILED &&
-            redis_conn_failure(remote) != REDIS_DENIED)
+        if (remote->failure != REDIS_FAILED && remote->failure != REDIS_DENIED)
             return database_trouble(redis->database,
                                     "cannot follow %.60s: %.160s", node,
-                                    redis_conn_error(remote));
+                                    remote->error);
         login = redis->logins.admin;
     }
     done = get_port(redis->conn, port, &encrypted) &&

@@ -28,7 +28,7 @@ struct redis_conn *redis_replication_connect(struct redis_session *redis,
 int redis_replication_start(struct redis_session *redis, const char *node,
                             struct redis_conn *remote);
 
-/* If one of these returns false, redis_conn_error has the message. */
+/* If one of these returns false, the connection's `error` has the message. */
 
 /* Sets masteruser and masterauth on the local server. */
 bool redis_replication_set_login(struct redis_session *redis,

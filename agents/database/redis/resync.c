@@ -7,6 +7,7 @@
 #include <sys/statvfs.h>
 
 #include "agents/database/redis/observe.h"
+#include "agents/database/redis/paths.h"
 #include "agents/database/redis/replication.h"
 #include "agents/database/report/copy_attempts.h"
 
@@ -16,9 +17,6 @@ enum {
     SIZE_BYTES = 24,
     MEGABYTE = 1 << 20
 };
-
-/* In the run directory: the last struct sight, as its run ID and its numbers. */
-static const char NOTE[] = "resync";
 
 enum figure {
     AT_MS,
@@ -55,13 +53,14 @@ struct inquiry {
     char cause[COPY_ATTEMPTS_CAUSE_BYTES];
 };
 
-/* --- the note --- */
+/* --- the note: a struct sight, as its run ID and its numbers --- */
 
 static bool read_note(const struct redis_session *redis, struct sight *sight)
 {
     char text[NOTE_BYTES], *at = text;
 
-    if (!smallfile_read_line(&redis->run_dir, NOTE, text, sizeof text))
+    if (!smallfile_read_line(&redis->run_dir, REDIS_FILE_RESYNC, text,
+                             sizeof text))
         return false;
     snprintf(sight->run_id, sizeof sight->run_id, "%.40s", strsep(&at, " "));
     for (size_t i = 0; at != NULL && i < FIGURES; i++)
@@ -78,7 +77,7 @@ static void write_note(const struct redis_session *redis,
     for (size_t i = 0; i < FIGURES; i++)
         len += (size_t)snprintf(text + len, sizeof text - len, " %" PRIu64,
                                 sight->of[i]);
-    smallfile_write(&redis->run_dir, NOTE, text);
+    smallfile_write(&redis->run_dir, REDIS_FILE_RESYNC, text);
 }
 
 /* --- looking --- */
@@ -139,25 +138,6 @@ static uint64_t growth(const struct inquiry *inquiry, enum figure figure)
     return now > before ? now - before : 0;
 }
 
-/* 0 if it cannot be read. */
-static uint64_t number_setting(struct redis_conn *conn, const char *name)
-{
-    char value[24];
-
-    return redis_conn_config_get(conn, name, value, sizeof value)
-               ? strtoull(value, NULL, 10)
-               : 0;
-}
-
-static bool setting_is(struct redis_conn *conn, const char *name,
-                       const char *wanted)
-{
-    char value[24];
-
-    return redis_conn_config_get(conn, name, value, sizeof value) &&
-           strcmp(value, wanted) == 0;
-}
-
 /* As in redis.conf. It lives until the end of the enclosing block. */
 #define SIZE_TEXT(bytes) size_text(bytes, (char[SIZE_BYTES]){0})
 
@@ -172,6 +152,9 @@ static const char *size_text(uint64_t bytes, char text[SIZE_BYTES])
 
 /* --- causes: each sets `cause` if it fits --- */
 
+#define CAUSE(inquiry, ...)                                                    \
+    (snprintf((inquiry)->cause, sizeof(inquiry)->cause, __VA_ARGS__) > 0)
+
 static bool cannot_save(struct inquiry *inquiry)
 {
     const struct redis_info *source = &inquiry->source;
@@ -179,20 +162,20 @@ static bool cannot_save(struct inquiry *inquiry)
     if (growth(inquiry, FORKS) == 0 && inquiry->before.of[SYNCING] == 0 &&
         inquiry->before.of[LINK_UP] == 0 && growth(inquiry, OWN_OFFSET) == 0 &&
         !source->saving && !source->aof_rewriting)
-        snprintf(
-            inquiry->cause, sizeof inquiry->cause,
+        return CAUSE(
+            inquiry,
             "the server on %.60s has not forked to send it. Its log says why: "
             "set vm.overcommit_memory=1 there, and check its free memory and "
             "its limit of processes",
             inquiry->node);
-    else if (source->save_failed &&
-             setting_is(inquiry->remote, "repl-diskless-sync", "no"))
-        snprintf(inquiry->cause, sizeof inquiry->cause,
-                 "the server on %.60s cannot write its RDB file. Free space "
-                 "there, or set "
-                 "repl-diskless-sync yes",
-                 inquiry->node);
-    return inquiry->cause[0] != '\0';
+    if (source->save_failed &&
+        redis_conn_config_is(inquiry->remote, "repl-diskless-sync", "no"))
+        return CAUSE(
+            inquiry,
+            "the server on %.60s cannot write its RDB file. Free space "
+            "there, or set repl-diskless-sync yes",
+            inquiry->node);
+    return false;
 }
 
 /* Older servers do not count overflows. The buffer then had at most what it had at the last
@@ -216,11 +199,12 @@ static bool overflows(struct inquiry *inquiry)
     if (inquiry->source.counts_overflows && growth(inquiry, OVERFLOWS) == 0)
         return false;
     if (!(hard > 0 && most >= hard &&
-          most >= number_setting(inquiry->remote, "repl-backlog-size")) &&
+          most >=
+              redis_conn_config_number(inquiry->remote, "repl-backlog-size")) &&
         !(soft > 0 && most >= soft && age_s >= soft_s))
         return false;
-    snprintf(
-        inquiry->cause, sizeof inquiry->cause,
+    return CAUSE(
+        inquiry,
         "up to %" PRIu64
         " MB of writes arrived meanwhile, more than client-output-buffer-limit "
         "(replica %s %s %" PRIu64
@@ -228,7 +212,6 @@ static bool overflows(struct inquiry *inquiry)
         "copy is complete",
         most / MEGABYTE + 1, SIZE_TEXT(hard), SIZE_TEXT(soft), soft_s,
         inquiry->node);
-    return true;
 }
 
 /* Only a complete copy changes the offset of a standby that has no link. */
@@ -237,15 +220,15 @@ static bool is_outrun(struct inquiry *inquiry)
     if (inquiry->before.of[LINK_UP] == 0 &&
         inquiry->before.of[OWN_OFFSET] == inquiry->now.of[OWN_OFFSET])
         return false;
-    snprintf(
-        inquiry->cause, sizeof inquiry->cause,
+    return CAUSE(
+        inquiry,
         "it was complete, but %.60s no longer had the writes that follow it. "
         "Raise repl-backlog-size (%s) on every node, and repl-timeout (%" PRIu64
         " s) if loading the data takes longer",
         inquiry->node,
-        SIZE_TEXT(number_setting(inquiry->remote, "repl-backlog-size")),
-        number_setting(inquiry->remote, "repl-timeout"));
-    return true;
+        SIZE_TEXT(
+            redis_conn_config_number(inquiry->remote, "repl-backlog-size")),
+        redis_conn_config_number(inquiry->remote, "repl-timeout"));
 }
 
 /* The file of the next copy may be growing already. */
@@ -260,33 +243,34 @@ static bool lacks_room(struct inquiry *inquiry)
     room = (uint64_t)disk.f_bavail * disk.f_frsize +
            inquiry->redis->info.sync_bytes;
     if (room >= inquiry->source.dataset_bytes ||
-        setting_is(inquiry->redis->conn, "repl-diskless-load", "swapdb"))
+        redis_conn_config_is(inquiry->redis->conn, "repl-diskless-load",
+                             "swapdb"))
         return false;
-    snprintf(inquiry->cause, sizeof inquiry->cause,
-             "the disk of %.100s has room for %" PRIu64
-             " MB, and %.60s has %" PRIu64 " MB of data. Free some space",
-             dir, room / MEGABYTE, inquiry->node,
-             inquiry->source.dataset_bytes / MEGABYTE + 1);
-    return true;
+    return CAUSE(inquiry,
+                 "the disk of %.100s has room for %" PRIu64
+                 " MB, and %.60s has %" PRIu64 " MB of data. Free some space",
+                 dir, room / MEGABYTE, inquiry->node,
+                 inquiry->source.dataset_bytes / MEGABYTE + 1);
 }
 
 static bool times_out(struct inquiry *inquiry)
 {
-    uint64_t own_s = number_setting(inquiry->redis->conn, "repl-timeout"),
-             other_s = number_setting(inquiry->remote, "repl-timeout"),
+    uint64_t own_s =
+                 redis_conn_config_number(inquiry->redis->conn, "repl-timeout"),
+             other_s =
+                 redis_conn_config_number(inquiry->remote, "repl-timeout"),
              limit_s = own_s < other_s ? own_s : other_s;
 
     if (limit_s == 0 ||
         inquiry->before.of[SILENT_S] + growth(inquiry, AT_MS) / 1000 + 1 <
             limit_s)
         return false;
-    snprintf(
-        inquiry->cause, sizeof inquiry->cause,
+    return CAUSE(
+        inquiry,
         "the transfer from %.60s may have paused for longer than repl-timeout "
         "(%" PRIu64
         " s). Raise that on every node, and check the network and the disks",
         inquiry->node, limit_s);
-    return true;
 }
 
 /* --- judging --- */
@@ -306,13 +290,12 @@ static bool has_failed(struct inquiry *inquiry)
                (cannot_save(inquiry) || lacks_room(inquiry));
     if (before[CLIENT] == now[CLIENT] || growth(inquiry, FULL_SYNCS) == 0)
         return false;
-    if (!cannot_save(inquiry) && !overflows(inquiry) && !is_outrun(inquiry) &&
-        !lacks_room(inquiry) && !times_out(inquiry))
-        snprintf(
-            inquiry->cause, sizeof inquiry->cause,
-            "its connection to %.60s ended. The logs of both servers say why",
-            inquiry->node);
-    return true;
+    return cannot_save(inquiry) || overflows(inquiry) || is_outrun(inquiry) ||
+           lacks_room(inquiry) || times_out(inquiry) ||
+           CAUSE(inquiry,
+                 "its connection to %.60s ended. The logs of both servers say "
+                 "why",
+                 inquiry->node);
 }
 
 /* The connection has ended, and the next copy has not begun yet. */
@@ -330,7 +313,7 @@ void redis_resync_watch(struct redis_session *redis,
     char why[REDIS_WHY_BYTES];
 
     if (noted && details->sound)
-        smallfile_remove(&redis->run_dir, NOTE);
+        smallfile_remove(&redis->run_dir, REDIS_FILE_RESYNC);
     if (details->sound || redis->info.master ||
         redis_observe_is_isolated(redis) || (redis->info.link_up && !noted))
         return;

@@ -16,36 +16,10 @@
 
 enum { LOADING_TIMEOUT_MS = 2000, PAUSE_MS = 100 };
 
-/* In the run directory, from a start until the server has loaded its data. */
-#define STARTING_FILE "loading"
-
-void redis_session_mark_starting(const struct redis_session *redis)
-{
-    smallfile_write(&redis->run_dir, STARTING_FILE, "");
-}
-
-/* In the run directory: see redis_rename_format. */
-#define RENAMES_FILE "renames"
-
-int redis_session_save_renames(const struct redis_session *redis)
-{
-    char text[REDIS_RENAME_TEXT_BYTES];
-
-    redis_rename_format(&redis->config.renames, text);
-    return smallfile_write(&redis->run_dir, RENAMES_FILE, text);
-}
-
-static void load_renames(struct redis_session *redis)
-{
-    char text[REDIS_RENAME_TEXT_BYTES];
-
-    smallfile_read(&redis->run_dir, RENAMES_FILE, text, sizeof text);
-    redis_rename_parse(&redis->renames, text);
-}
-
+/* A timeout then counts as LOADING: the server answers only between large chunks of its data. */
 static bool is_starting(const struct redis_session *redis)
 {
-    return smallfile_exists(&redis->run_dir, STARTING_FILE);
+    return smallfile_exists(&redis->run_dir, REDIS_FILE_LOADING);
 }
 
 static int report_failure(const struct redis_session *redis,
@@ -75,14 +49,13 @@ static int report_failure(const struct redis_session *redis,
     case REDIS_FAILED:
         break;
     }
-    ocf_reason(redis->ocf, "%s: %s", what, why);
-    return 1;
+    return OCF_FAIL(redis->ocf, 1, "%s: %s", what, why);
 }
 
 int redis_session_fail(const struct redis_session *redis, const char *what)
 {
-    return report_failure(redis, redis_conn_failure(redis->conn), what,
-                          redis_conn_error(redis->conn));
+    return report_failure(redis, redis->conn->failure, what,
+                          redis->conn->error);
 }
 
 const char *redis_session_dir(const struct redis_session *redis)
@@ -133,8 +106,10 @@ struct redis_conn *redis_session_open(const struct redis_session *redis,
 
     redis_paths_socket(redis->ocf, socket, sizeof socket);
     conn = redis_conn_open_unix(socket, redis->config.uid, limits, why);
-    if (conn != NULL)
-        redis_conn_set_renames(conn, &redis->renames, &redis->config.renames);
+    if (conn != NULL) {
+        conn->renames[0] = &redis->renames;
+        conn->renames[1] = &redis->config.renames;
+    }
     return conn;
 }
 
@@ -145,38 +120,40 @@ static bool connect_local(struct redis_session *redis,
     const struct redis_limits limits = {
         .deadline_ms = redis->database->deadline_ms,
         .timeout_ms = is_starting(redis) ? LOADING_TIMEOUT_MS : 0};
+    char renames[REDIS_RENAME_TEXT_BYTES];
 
     redis->conn = redis_session_open(redis, limits, why);
     if (redis->conn == NULL)
         return false;
     if (!redis_session_read_config(redis, why))
         ocf_log(redis->ocf, LOG_WARNING, "%s", why);
-    load_renames(redis);
+    smallfile_read(&redis->run_dir, REDIS_FILE_RENAMES, renames,
+                   sizeof renames);
+    redis_rename_parse(&redis->renames, renames);
     redis_account_agent_login(&redis->run_dir, &redis->logins.agent);
     redis->history_loaded = false;
     return true;
 }
 
 bool redis_session_try_connect(struct redis_session *redis,
-                               enum redis_failure *failure,
                                char why[REDIS_WHY_BYTES])
 {
     bool connected = redis->conn != NULL;
 
-    *failure = REDIS_FAILED;
+    redis->failure = REDIS_FAILED;
     if (!connected && !connect_local(redis, why))
         return false;
     if ((connected ||
          redis_account_log_in(redis->conn, &redis->logins, true)) &&
         redis_conn_info(redis->conn, &redis->info)) {
-        *failure = REDIS_LOADING;
+        redis->failure = REDIS_LOADING;
         snprintf(why, REDIS_WHY_BYTES, "the server is loading its data");
         return !redis->info.loading;
     }
-    *failure = redis_conn_failure(redis->conn);
-    if (*failure == REDIS_TIMEOUT && is_starting(redis))
-        *failure = REDIS_LOADING;
-    snprintf(why, REDIS_WHY_BYTES, "%s", redis_conn_error(redis->conn));
+    redis->failure = redis->conn->failure;
+    if (redis->failure == REDIS_TIMEOUT && is_starting(redis))
+        redis->failure = REDIS_LOADING;
+    snprintf(why, REDIS_WHY_BYTES, "%s", redis->conn->error);
     redis_conn_close(redis->conn);
     redis->conn = NULL;
     return false;
@@ -185,59 +162,34 @@ bool redis_session_try_connect(struct redis_session *redis,
 int redis_session_connect(struct redis_session *redis)
 {
     char why[REDIS_WHY_BYTES] = "";
-    enum redis_failure failure;
 
     /* A script usually ends soon, and clients disconnect. */
-    while (!redis_session_try_connect(redis, &failure, why)) {
-        if ((failure != REDIS_SCRIPT && failure != REDIS_MAXCLIENTS) ||
+    while (!redis_session_try_connect(redis, why)) {
+        if ((redis->failure != REDIS_SCRIPT &&
+             redis->failure != REDIS_MAXCLIENTS) ||
             ocf_now_ms() + PAUSE_MS >= redis->database->progress_ms)
-            return report_failure(redis, failure, "cannot query the server",
-                                  why);
+            return report_failure(redis, redis->failure,
+                                  "cannot query the server", why);
         poll(NULL, 0, PAUSE_MS);
     }
     if (is_starting(redis))
-        smallfile_remove(&redis->run_dir, STARTING_FILE);
-    redis_conn_set_limits(
-        redis->conn,
-        (struct redis_limits){.deadline_ms = redis->database->deadline_ms});
+        smallfile_remove(&redis->run_dir, REDIS_FILE_LOADING);
+    redis->conn->limits =
+        (struct redis_limits){.deadline_ms = redis->database->deadline_ms};
     return 0;
-}
-
-/* In the run directory while the setting is changed: the run_id of that server. */
-#define STALE_FILE "stale-data"
-#define STALE_SETTING "replica-serve-stale-data"
-
-int redis_session_serve_stale_data(struct redis_session *redis)
-{
-    char serves[8];
-    int rc;
-
-    if (!redis_conn_config_get(redis->conn, STALE_SETTING, serves,
-                               sizeof serves))
-        return redis_session_fail(redis, "cannot query the server");
-    if (strcmp(serves, "no") != 0)
-        return 0;
-    rc = smallfile_write(&redis->run_dir, STALE_FILE, redis->info.run_id);
-    if (rc != 0) {
-        ocf_reason(redis->ocf, "cannot write to %.80s: %s", redis->run_path,
-                   strerror(rc));
-        return 1;
-    }
-    return REDIS_COMMAND(redis->conn, "CONFIG", "SET", STALE_SETTING, "yes")
-               ? 0
-               : redis_session_fail(redis, "cannot set " STALE_SETTING);
 }
 
 int redis_session_restore_stale_data(struct redis_session *redis)
 {
     char run_id[REDIS_ID_BYTES];
 
-    if (!smallfile_read(&redis->run_dir, STALE_FILE, run_id, sizeof run_id))
+    if (!smallfile_read(&redis->run_dir, REDIS_FILE_STALE, run_id,
+                        sizeof run_id))
         return 0;
     if (strcmp(run_id, redis->info.run_id) == 0 &&
-        !REDIS_COMMAND(redis->conn, "CONFIG", "SET", STALE_SETTING, "no"))
-        return redis_session_fail(redis, "cannot set " STALE_SETTING);
-    smallfile_remove(&redis->run_dir, STALE_FILE);
+        !REDIS_COMMAND(redis->conn, "CONFIG", "SET", REDIS_SERVE_STALE, "no"))
+        return redis_session_fail(redis, "cannot set " REDIS_SERVE_STALE);
+    smallfile_remove(&redis->run_dir, REDIS_FILE_STALE);
     return 0;
 }
 
@@ -269,7 +221,7 @@ bool redis_session_answers(void *context, uint64_t until_ms)
     struct redis_conn *conn = redis_session_open(
         context, (struct redis_limits){.deadline_ms = until_ms}, why);
     bool answers = conn != NULL && (REDIS_COMMAND(conn, "PING") ||
-                                    redis_conn_failure(conn) != REDIS_TIMEOUT);
+                                    conn->failure != REDIS_TIMEOUT);
 
     redis_conn_close(conn);
     return answers;

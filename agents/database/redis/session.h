@@ -33,7 +33,8 @@ struct redis_session {
     struct redis_config config;   /* file names: as the server reports them */
     struct redis_renames renames; /* with which the server was started */
     struct redis_logins logins;
-    struct redis_conn *conn; /* NULL: not connected */
+    struct redis_conn *conn;    /* NULL: not connected */
+    enum redis_failure failure; /* of the last attempt to connect */
     struct redis_info info;
     uint64_t min_replicas; /* min-replicas-to-write */
     bool found_gap;        /* during this action */
@@ -50,30 +51,20 @@ bool redis_session_answers(void *context, uint64_t until_ms);
 bool redis_session_read_config(struct redis_session *redis,
                                char why[REDIS_WHY_BYTES]);
 
-/* Records that the server was just started. Until it has loaded its data, a timeout counts
- * as LOADING, because it answers only between large chunks of them. */
-void redis_session_mark_starting(const struct redis_session *redis);
-
-/* Stores the configured names of commands for the server that was just started, because
- * redis.conf may change while it runs. Returns 0 or errno. */
-int redis_session_save_renames(const struct redis_session *redis);
-
 /* A separate connection to the local server, not logged in. NULL: see `why`. */
 struct redis_conn *redis_session_open(const struct redis_session *redis,
                                       struct redis_limits limits,
                                       char why[REDIS_WHY_BYTES]);
 
-/* Connects and logs in if necessary, and refreshes `info`. False: see *failure and `why`. */
+/* Connects and logs in if necessary, and refreshes `info`. False: see `failure` and `why`. */
 bool redis_session_try_connect(struct redis_session *redis,
-                               enum redis_failure *failure,
                                char why[REDIS_WHY_BYTES]);
 
 /* The same, but retries until progress_ms while the server is BUSY or at maxclients. */
 int redis_session_connect(struct redis_session *redis);
 
-/* Sets replica-serve-stale-data to yes; and back to no, if this or a killed action has
- * changed it. Both need a connection. */
-int redis_session_serve_stale_data(struct redis_session *redis);
+/* Sets this back to no, if this or a killed action has changed it. Needs a connection. */
+#define REDIS_SERVE_STALE "replica-serve-stale-data"
 int redis_session_restore_stale_data(struct redis_session *redis);
 
 /* Reads the record, which the caller frees. Returns NULL after database_trouble. */

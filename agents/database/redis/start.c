@@ -23,8 +23,6 @@
 enum { STOP_MS = 3600000, BACKLOG_BYTES = 64 << 20, BACKLOG_SHARE = 16 };
 enum { OUTPUT_BYTES = 8192, PAUSE_MS = 10, SECOND_START_MS = 3000 };
 
-#define OUTPUT_FILE "hotwarm.output"
-
 /* A full disk can leave an empty RDB file, with which the server does not start. */
 static void rename_empty_rdb(const struct ocf *ocf,
                              const struct redis_config *config)
@@ -196,15 +194,15 @@ static void explain_end(const struct redis_session *redis)
     char text[2 * OUTPUT_BYTES + 1] = "", why[REDIS_WHY_BYTES];
     off_t logged;
 
-    snprintf(output, sizeof output, "%s/" OUTPUT_FILE, dir);
+    snprintf(output, sizeof output, "%s/" REDIS_FILE_OUTPUT, dir);
     snprintf(log, sizeof log, "%s/%s", name[0] == '/' ? "" : dir, name);
     logged = size_of(log);
-    smallfile_remove(&data, OUTPUT_FILE);
+    smallfile_remove(&data, REDIS_FILE_OUTPUT);
     if (launch(redis->ocf, &redis->config, output) == OCF_SUCCESS)
         end_second_start(redis->ocf);
     append_tail(data.uid, output, 0, text);
     append_tail(data.uid, log, logged, text);
-    smallfile_remove(&data, OUTPUT_FILE);
+    smallfile_remove(&data, REDIS_FILE_OUTPUT);
     if (redis_refusal_explain(text, why, sizeof why))
         ocf_reason(redis->ocf, "the server has ended: %.105s", why);
     explicit_bzero(text, sizeof text);
@@ -224,34 +222,25 @@ bool redis_start_is_managed(struct redis_conn *conn, bool *answered)
            (strstr(shutdown, "force") != NULL || strcmp(ttl, "0") == 0);
 }
 
-struct probe {
-    struct redis_session *redis;
-    enum redis_failure failure;
-};
-
 static enum startup_state probe_server(void *context,
                                        char why[DRIVER_TROUBLE_BYTES])
 {
-    struct probe *probe = context;
+    struct redis_session *redis = context;
 
-    if (redis_session_try_connect(probe->redis, &probe->failure, why))
+    if (redis_session_try_connect(redis, why))
         return STARTUP_READY;
-    if (probe->failure != REDIS_DENIED)
-        return probe->failure == REDIS_FAILED ? STARTUP_SILENT
+    if (redis->failure != REDIS_DENIED)
+        return redis->failure == REDIS_FAILED ? STARTUP_SILENT
                                               : STARTUP_LOADING;
-    ocf_reason(probe->redis->ocf, "check requirepass or passwd_file: %s", why);
-    return STARTUP_FAILED;
+    return OCF_FAIL(redis->ocf, STARTUP_FAILED,
+                    "check requirepass or passwd_file: %s", why);
 }
 
 /* Without a password, a server in protected mode refuses other nodes. */
 static int check_access(struct redis_session *redis)
 {
-    char protected_mode[8];
-
     if (redis->conn == NULL || redis->logins.admin.password[0] != '\0' ||
-        !redis_conn_config_get(redis->conn, "protected-mode", protected_mode,
-                               sizeof protected_mode) ||
-        strcmp(protected_mode, "yes") != 0)
+        !redis_conn_config_is(redis->conn, "protected-mode", "yes"))
         return OCF_SUCCESS;
     return OCF_FAIL(
         redis->ocf, OCF_ERR_ARGS,
@@ -290,8 +279,7 @@ static bool refuse_settings(const struct redis_session *redis)
 int redis_start_server(void *context, bool replaced)
 {
     struct redis_session *redis = context;
-    char why[REDIS_WHY_BYTES];
-    struct probe probe = {.redis = redis};
+    char why[REDIS_WHY_BYTES], renames[REDIS_RENAME_TEXT_BYTES];
     int rc, code = redis_paths_check(redis->ocf);
 
     (void)replaced;
@@ -308,17 +296,18 @@ int redis_start_server(void *context, bool replaced)
         explain_end(redis);
     if (code != OCF_SUCCESS)
         return code;
-    redis_session_mark_starting(redis);
-    rc = redis_session_save_renames(redis);
+    smallfile_write(&redis->run_dir, REDIS_FILE_LOADING, "");
+    redis_rename_format(&redis->config.renames, renames);
+    rc = smallfile_write(&redis->run_dir, REDIS_FILE_RENAMES, renames);
     if (rc != 0)
         return OCF_FAIL(redis->ocf, OCF_ERR_GENERIC,
                         "cannot write to %.80s: %s", redis->run_path,
                         strerror(rc));
     rc = startup_await(redis->database, &redis->database->progress_ms,
-                       probe_server, &probe);
+                       probe_server, redis);
     if (rc == 0 || rc == EBUSY)
         return check_access(redis);
     if (has_ended(redis->ocf))
         explain_end(redis);
-    return probe.failure == REDIS_DENIED ? OCF_ERR_ARGS : OCF_ERR_GENERIC;
+    return redis->failure == REDIS_DENIED ? OCF_ERR_ARGS : OCF_ERR_GENERIC;
 }

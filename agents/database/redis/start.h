@@ -19,7 +19,7 @@
 int redis_start_server(void *context, bool replaced);
 
 /* Whether the server runs with the options that the agent passes. If *answered is false, the
- * query failed: see redis_conn_error. */
+ * query failed: see the connection's `error`. */
 bool redis_start_is_managed(struct redis_conn *conn, bool *answered);
 
 #endif

@@ -6,56 +6,30 @@
 #include <string.h>
 
 #include "agents/database/redis/observe.h"
-#include "agents/database/redis/replication.h"
 #include "agents/database/support/disk.h"
 #include "agents/database/support/route.h"
 
 enum {
-    PRIMARY_TIMEOUT_MS = 1000,
     PING_S = 10, /* the default of repl-ping-replica-period */
     PING_LATE_S = 2,
     FAR_BEHIND_MB = 64
 };
 
-static bool is_silent(struct redis_session *redis)
+bool redis_status_is_silent(const struct redis_session *redis)
 {
-    char period[24];
+    uint64_t silent_s = redis->info.silent_s;
 
-    return redis->info.silent_s > PING_S + PING_LATE_S &&
-           (!redis_conn_config_get(redis->conn, "repl-ping-replica-period",
-                                   period, sizeof period) ||
-            redis->info.silent_s > strtoull(period, NULL, 10) + PING_LATE_S);
+    return silent_s > PING_S + PING_LATE_S &&
+           silent_s - PING_LATE_S >
+               redis_conn_config_number(redis->conn,
+                                        "repl-ping-replica-period");
 }
 
-/* Changes the standby's password (account.h), and returns its lag in bytes. While the
- * replication link is up, it is not an error if the primary does not answer. */
-static uint64_t check_primary(struct redis_session *redis, const char *node)
-{
-    char why[REDIS_WHY_BYTES];
-    struct redis_info other, own;
-    struct redis_login login = {.user = ""};
-    struct redis_conn *remote =
-        redis_replication_connect(redis, node, PRIMARY_TIMEOUT_MS, &other, why);
-    uint64_t behind = 0;
-
-    if (remote != NULL && strcmp(other.replid.id, redis->info.replid.id) == 0) {
-        if (redis_account_set_standby(remote, redis->database->self, &login))
-            redis_replication_set_login(redis, &login);
-        if (redis_conn_info(redis->conn, &own) &&
-            other.replid.offset > own.replid.offset)
-            behind = other.replid.offset - own.replid.offset;
-    }
-    explicit_bzero(&login, sizeof login);
-    redis_conn_close(remote);
-    return behind;
-}
-
-static void check_standby(struct redis_session *redis,
+static void check_standby(const struct redis_session *redis, uint64_t behind_mb,
                           struct driver_status *status)
 {
     const struct redis_info *info = &redis->info;
     const size_t size = sizeof status->trouble;
-    uint64_t behind_mb;
 
     status->stopped = !info->link_up && !info->syncing;
     if (info->syncing) {
@@ -66,12 +40,11 @@ static void check_standby(struct redis_session *redis,
         snprintf(status->trouble, size,
                  "the replication link to %s port %" PRIu64 " is down",
                  status->source, info->master_port);
-    } else if (is_silent(redis)) {
+    } else if (redis_status_is_silent(redis)) {
         snprintf(status->trouble, size,
                  "no data received from %s for %" PRIu64 " s", status->source,
                  info->silent_s);
-    } else if ((behind_mb = check_primary(redis, status->source) >> 20) >=
-               FAR_BEHIND_MB) {
+    } else if (behind_mb >= FAR_BEHIND_MB) {
         snprintf(status->trouble, size, "it is %" PRIu64 " MB behind %s",
                  behind_mb, status->source);
     } else if (info->aof_write_failed || info->save_failed) {
@@ -107,23 +80,18 @@ static int primary_status(const struct redis_session *redis,
     return 0;
 }
 
-int redis_status_get(struct redis_session *redis, struct driver_status *status)
+int redis_status_read(const struct redis_session *redis, uint64_t behind,
+                      struct driver_status *status)
 {
     const struct redis_history *history = &redis->history;
     const struct redis_info *info = &redis->info;
-    bool standby;
-    int rc = redis_observe_save(redis, history->state);
+    bool standby = !info->master && !redis_observe_is_isolated(redis);
 
-    if (rc != 0)
-        return rc;
-    standby = !info->master && !redis_observe_is_isolated(redis);
     /* If it were promoted again, the standbys would copy that other server's data. */
-    if (history->state == REDIS_PRIMARY && (standby || history->stray)) {
-        ocf_reason(
-            redis->ocf,
+    if (history->state == REDIS_PRIMARY && (standby || history->stray))
+        return OCF_FAIL(
+            redis->ocf, 1,
             "the promoted server was made a replica by hand (REPLICAOF)");
-        return 1;
-    }
     status->writable = redis_observe_is_primary(redis);
     status->stray = history->stray;
     status->foreign = history->foreign;
@@ -141,7 +109,7 @@ int redis_status_get(struct redis_session *redis, struct driver_status *status)
     if (standby) {
         snprintf(status->source, sizeof status->source, "%s",
                  database_node(redis->database, info->master_host));
-        check_standby(redis, status);
+        check_standby(redis, behind >> 20, status);
         /* A resynchronization that makes progress stays on its link. */
         if (!info->syncing || info->silent_s > PING_LATE_S)
             route_check_source(redis->database, info->master_host, status);

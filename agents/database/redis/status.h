@@ -4,9 +4,12 @@
 
 #include "agents/database/redis/session.h"
 
-/* `status` of struct driver, after redis_observe_server. On a standby it also changes the
- * replication password. */
-int redis_status_get(struct redis_session *redis, struct driver_status *status);
+/* Whether a standby has missed its primary's PING. */
+bool redis_status_is_silent(const struct redis_session *redis);
+
+/* After redis_observe_server. Changes nothing. `behind` is a standby's lag in bytes. */
+int redis_status_read(const struct redis_session *redis, uint64_t behind,
+                      struct driver_status *status);
 
 /* `lag` of struct database_kind. */
 void redis_status_lag(void *context, bool promoted, struct tally_lags *lags);

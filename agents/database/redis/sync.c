@@ -1,6 +1,5 @@
 #include "agents/database/redis/sync.h"
 
-#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,13 +10,6 @@
 /* Default min-replicas-max-lag: for how many seconds a primary accepts writes without
  * contact to a standby. Redis needs up to two more to notice. */
 #define MAX_LAG "3"
-
-static const char *max_lag(const struct redis_session *redis)
-{
-    const char *configured = redis->config.values[REDIS_SET_MAX_LAG];
-
-    return atoi(configured) > 0 ? configured : MAX_LAG;
-}
 
 /* Whether a line of CLIENT LIST describes a connection from `node`. */
 static bool is_from(const struct redis_session *redis, const char *line,
@@ -62,8 +54,10 @@ static void disconnect_non_members(struct redis_session *redis,
 
 int redis_sync_set_min_replicas(struct redis_session *redis, bool standby)
 {
+    const char *lag = redis->config.values[REDIS_SET_MAX_LAG];
+
     if (!REDIS_COMMAND(redis->conn, "CONFIG", "SET", "min-replicas-max-lag",
-                       max_lag(redis), "min-replicas-to-write",
+                       atoi(lag) > 0 ? lag : MAX_LAG, "min-replicas-to-write",
                        standby ? "1" : "0"))
         return redis_session_fail(redis, "cannot set min-replicas-to-write");
     return 0;
@@ -71,11 +65,15 @@ int redis_sync_set_min_replicas(struct redis_session *redis, bool standby)
 
 /* Without sync_strict, a standby is required only once one is online: until then, all
  * writes would be refused. */
-int redis_sync_set(struct redis_session *redis, const struct driver_sync *sync)
+int redis_sync_set(void *context, const struct driver_sync *sync)
 {
+    struct redis_session *redis = context;
     bool standby = sync->acks > 0 || sync->strict;
+    /* If there is a connection, the caller has just read the status. */
+    int rc = redis->conn == NULL ? redis_observe_server(redis) : 0;
 
-    assert(redis_observe_is_primary(redis));
+    if (rc != 0 || !redis_observe_is_primary(redis))
+        return rc;
     disconnect_non_members(redis, sync);
     if (redis->min_replicas == (standby ? 1 : 0) ||
         (standby && !sync->strict && redis->info.good_replicas == 0))

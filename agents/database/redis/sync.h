@@ -15,8 +15,8 @@
 
 #include "agents/database/redis/session.h"
 
-/* `set_sync` of struct driver, for a server that was observed as the primary. */
-int redis_sync_set(struct redis_session *redis, const struct driver_sync *sync);
+/* `set_sync` of struct driver. It changes only a primary. */
+int redis_sync_set(void *context, const struct driver_sync *sync);
 
 /* Sets min-replicas-to-write to 1 or 0. Returns errors as session.h describes. */
 int redis_sync_set_min_replicas(struct redis_session *redis, bool standby);

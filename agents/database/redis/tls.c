@@ -11,6 +11,7 @@
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <sys/param.h>
 
 #include "agents/common/as_user.h"
 #include "agents/common/library.h"
@@ -114,11 +115,6 @@ static ssize_t set_errno(struct redis_tls *tls, int rc, short *events)
     return -1;
 }
 
-static int clamp_to_int(size_t len)
-{
-    return len > INT_MAX ? INT_MAX : (int)len;
-}
-
 static ssize_t send_some(void *context, const void *data, size_t len,
                          short *events)
 {
@@ -130,7 +126,7 @@ static ssize_t send_some(void *context, const void *data, size_t len,
 
     errno = as_user_begin(&user, uid, AS_USER_GROUP);
     if (errno == 0)
-        rc = library.SSL_write(tls->ssl, data, clamp_to_int(len));
+        rc = library.SSL_write(tls->ssl, data, (int)MIN(len, INT_MAX));
     as_user_end(&user);
     return rc > 0 ? rc : set_errno(tls, rc, events);
 }
@@ -142,7 +138,7 @@ static ssize_t receive_some(void *context, void *data, size_t size,
     int rc;
 
     errno = 0;
-    rc = library.SSL_read(tls->ssl, data, clamp_to_int(size));
+    rc = library.SSL_read(tls->ssl, data, (int)MIN(size, INT_MAX));
     return rc > 0 ? rc : set_errno(tls, rc, events);
 }
 
