@@ -56,6 +56,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/common/paths.h \
 	agents/common/probe_history.c agents/common/probe_history.h \
 	agents/common/program.c agents/common/program.h \
+	agents/common/runfile.c agents/common/runfile.h \
 	agents/database/actions/action.c agents/database/actions/action.h \
 	agents/database/support/budget.c agents/database/support/budget.h \
 	agents/database/report/copy_attempts.c agents/database/report/copy_attempts.h \

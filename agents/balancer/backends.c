@@ -1,11 +1,11 @@
 #include "agents/balancer/backends.h"
 
-#include <arpa/inet.h>
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+
+#include "agents/common/names.h"
 
 /* The next word at *rest; NULL when there is none. Cuts the text. */
 static char *next_word(char **rest)
@@ -31,16 +31,7 @@ static bool number(const char *text, unsigned max, unsigned *value)
 
 static bool is_host(const char *text)
 {
-    unsigned char address[sizeof(struct in6_addr)];
-
-    if (strchr(text, ':') != NULL)
-        return inet_pton(AF_INET6, text, address) == 1;
-    if (!isalnum((unsigned char)*text))
-        return false;
-    while (isalnum((unsigned char)*text) ||
-           (*text != '\0' && strchr(".-_", *text)))
-        text++;
-    return *text == '\0';
+    return names_is_ip(text) || names_is_name(text, ".-_", BACKENDS_NAME_BYTES);
 }
 
 /* Cuts `word` into a host and its port, "" if there is none. */
@@ -137,7 +128,7 @@ static bool split_weight(char *word, unsigned *weight)
 }
 
 /* Gives each pair to `backends`, or to nobody if that is NULL. */
-static bool weigh(struct backends *backends, const char *text)
+bool backends_weigh(struct backends *backends, const char *text)
 {
     char *copy = strdup(text), *rest = copy, *word;
     bool good = copy != NULL, known = true;
@@ -157,14 +148,9 @@ static bool weigh(struct backends *backends, const char *text)
     return good && known;
 }
 
-bool backends_weigh(struct backends *backends, const char *text)
-{
-    return weigh(backends, text);
-}
-
 bool backends_are_weights(const char *text)
 {
-    return weigh(NULL, text);
+    return backends_weigh(NULL, text);
 }
 
 bool backends_find_weight(const char *text,

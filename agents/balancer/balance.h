@@ -56,6 +56,7 @@ void balance_endpoint(struct buf *text, const struct backend *backend,
 /* The time as both programs write it: 2000: "2s"; 1500: "1500ms". */
 enum { BALANCE_TIME_BYTES = 24 };
 const char *balance_time(uint64_t ms, char text[BALANCE_TIME_BYTES]);
+#define BALANCE_TIME(ms) balance_time(ms, (char[BALANCE_TIME_BYTES]){0})
 
 void haproxy_write(const struct balance *balance, struct buf *text);
 void nginx_write(const struct balance *balance, struct buf *text);

@@ -185,9 +185,21 @@ static bool names_are_known(const struct ocf *ocf, pid_t master)
 
 /* --- actions --- */
 
+static int configure(const struct ocf *ocf, bool keep)
+{
+    struct buf text = {0};
+    int code = balancer_config_wanted(ocf, &text);
+
+    if (code == OCF_SUCCESS)
+        code = balancer_config_take(ocf, &text, keep);
+    buf_free(&text);
+    return code;
+}
+
 static int begin(const struct ocf *ocf)
 {
-    char path[BALANCER_PATH_BYTES], listens[16];
+    const char *path = BALANCER_PATH(ocf, "config");
+    char listens[16];
     const char *const haproxy[] = {balancer_binary(ocf), "-Ws", "-f", path,
                                    NULL};
     const char *const nginx[] = {balancer_binary(ocf), "-c", path, "-g",
@@ -200,7 +212,6 @@ static int begin(const struct ocf *ocf)
     };
     int code;
 
-    balancer_path(ocf, "config", path);
     snprintf(listens, sizeof listens, "port:%s", ocf_text(ocf, BALANCER_PORT));
     code = program_start(ocf, &program);
     if (code == OCF_SUCCESS)
@@ -223,7 +234,6 @@ static int balancer_start(struct ocf *ocf)
     char where[WHERE_BYTES];
     bool taken = port_is_taken(ocf, where);
     struct program_seen seen;
-    struct buf text = {0};
     int code;
 
     program_look(ocf, &seen);
@@ -234,10 +244,7 @@ static int balancer_start(struct ocf *ocf)
                    ocf_text(ocf, BALANCER_PORT), where);
         return OCF_ERR_GENERIC;
     }
-    code = balancer_config_wanted(ocf, &text);
-    if (code == OCF_SUCCESS)
-        code = balancer_config_take(ocf, &text, true);
-    buf_free(&text);
+    code = configure(ocf, true);
     if (code == OCF_SUCCESS)
         code = begin(ocf);
     if (code == OCF_SUCCESS)
@@ -334,18 +341,9 @@ static int balancer_reload_agent(struct ocf *ocf)
 
 static int balancer_validate_all(struct ocf *ocf)
 {
-    struct buf text = {0};
-    int code;
-
     if (!balancer_names_weights(ocf) || !balancer_names_backends(ocf))
         return OCF_ERR_CONFIGURED;
-    if (ocf_level(ocf) < 10)
-        return OCF_SUCCESS;
-    code = balancer_config_wanted(ocf, &text);
-    if (code == OCF_SUCCESS)
-        code = balancer_config_take(ocf, &text, false);
-    buf_free(&text);
-    return code;
+    return ocf_level(ocf) < 10 ? OCF_SUCCESS : configure(ocf, false);
 }
 
 static const struct ocf_action actions[] = {

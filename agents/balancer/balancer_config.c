@@ -21,24 +21,25 @@
 #include "agents/common/nodes.h"
 #include "agents/common/paths.h"
 #include "agents/common/program.h"
+#include "agents/common/runfile.h"
 #include "lib/result.h"
 #include "lib/textfile.h"
 
 enum {
     TEXT_MAX = 8 * 1024 * 1024, /* of a user's own file */
-    PIECE = 65536,
-    ASK_MS = 200 /* for the group's replica to answer */
+    ASK_MS = 200                /* for the group's replica to answer */
 };
 
 /* --- its files --- */
 
-void balancer_path(const struct ocf *ocf, const char *name,
-                   char path[BALANCER_PATH_BYTES])
+const char *balancer_path(const struct ocf *ocf, const char *name,
+                          char path[BALANCER_PATH_BYTES])
 {
     char dir[PROGRAM_PATH_MAX];
 
     program_dir(ocf, dir);
     snprintf(path, BALANCER_PATH_BYTES, "%s/%s", dir, name);
+    return path;
 }
 
 static bool is_nginx(const struct ocf *ocf)
@@ -53,92 +54,25 @@ const char *balancer_binary(const struct ocf *ocf)
     return is_nginx(ocf) ? "/usr/sbin/nginx" : "/usr/sbin/haproxy";
 }
 
-void balancer_stats_socket(const struct ocf *ocf,
-                           char path[BALANCER_PATH_BYTES])
-{
-    if (ocf_given(ocf, BALANCER_STATS_SOCKET))
-        snprintf(path, BALANCER_PATH_BYTES, "%s",
-                 ocf_text(ocf, BALANCER_STATS_SOCKET));
-    else
-        balancer_path(ocf, "stats", path);
-}
-
-/* 0 or errno. */
-static int read_file(const char *path, struct buf *text)
-{
-    int fd = open(path, O_RDONLY | O_CLOEXEC), rc = 0;
-    ssize_t got = 1;
-
-    if (fd < 0)
-        return errno;
-    while (got > 0) {
-        got = read(fd, buf_extend(text, PIECE), PIECE);
-        rc = got < 0 ? errno : 0;
-        text->len -= (size_t)(PIECE - (got > 0 ? got : 0));
-        if (text->len > TEXT_MAX) {
-            rc = EFBIG;
-            break;
-        }
-    }
-    close(fd);
-    return rc;
-}
-
-static int write_file(const char *path, const struct buf *text)
-{
-    int fd =
-        open(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
-    size_t done = 0;
-    ssize_t put = 1;
-    int rc = 0;
-
-    if (fd < 0)
-        return errno;
-    while (rc == 0 && done < text->len) {
-        put = write(fd, text->data + done, text->len - done);
-        if (put > 0)
-            done += (size_t)put;
-        else
-            rc = put < 0 ? errno : ENOSPC;
-    }
-    close(fd);
-    return rc;
-}
-
 /* --- the backends --- */
-
-/* The ids of the group's voters, as " 1 2 3 "; "" when nobody here tells. */
-static void ask_voters(const char *group, char ids[INSTANCE_WHY_MAX])
-{
-    char why[INSTANCE_WHY_MAX];
-    struct instance instance;
-    struct ctl_status status;
-    const char *voters;
-
-    ids[0] = '\0';
-    instance_init(&instance, paths_run_dir(), group, NULL);
-    if (instance_look(&instance, ocf_now_ms() + ASK_MS, &status, why) !=
-        INSTANCE_RUNNING)
-        return;
-    voters = ctl_status_get(&status, "voters");
-    if (voters != NULL && *voters != '\0')
-        snprintf(ids, INSTANCE_WHY_MAX, " %s ", voters);
-    ctl_status_free(&status);
-}
 
 static int group_backends(const struct ocf *ocf, struct backends *backends)
 {
-    char ids[INSTANCE_WHY_MAX], id[16];
+    char voters[INSTANCE_WHY_MAX], ids[INSTANCE_WHY_MAX + 2], id[16];
+    struct instance instance;
     struct nodes nodes;
     int rc = nodes_read(paths_corosync_conf(), &nodes);
 
     backends->count = 0;
-    ask_voters(ocf_text(ocf, BALANCER_GROUP), ids);
+    instance_init(&instance, paths_run_dir(), ocf_text(ocf, BALANCER_GROUP),
+                  NULL);
+    instance_value(&instance, "voters", ocf_now_ms() + ASK_MS, voters);
+    snprintf(ids, sizeof ids, " %s ", voters);
     for (size_t i = 0; i < nodes.count && i < BACKENDS_MAX; i++) {
         struct backend *backend = &backends->list[backends->count];
 
         snprintf(id, sizeof id, " %u ", nodes.list[i].id);
-        if (*ids != '\0' && strstr(ids, id) == NULL)
+        if (*voters != '\0' && strstr(ids, id) == NULL)
             continue;
         *backend = (struct backend){.weight = 1};
         memcpy(backend->name, nodes.list[i].name, sizeof backend->name);
@@ -183,15 +117,11 @@ static void fill(const struct ocf *ocf, struct balance *balance)
 
 static int generate(const struct ocf *ocf, struct buf *text)
 {
-    char stats[BALANCER_PATH_BYTES], state[BALANCER_PATH_BYTES];
-    char pid[BALANCER_PATH_BYTES];
-    struct balance balance = {
-        .stats_socket = stats, .state_file = state, .pid_file = pid};
+    struct balance balance = {.stats_socket = BALANCER_STATS(ocf),
+                              .state_file = BALANCER_PATH(ocf, "state"),
+                              .pid_file = BALANCER_PATH(ocf, "pid")};
     int code = OCF_SUCCESS;
 
-    balancer_stats_socket(ocf, stats);
-    balancer_path(ocf, "state", state);
-    balancer_path(ocf, "pid", pid);
     fill(ocf, &balance);
     if (ocf_given(ocf, BALANCER_BACKENDS))
         backends_parse(ocf_text(ocf, BALANCER_BACKENDS), &balance.backends);
@@ -238,27 +168,18 @@ int balancer_config_wanted(const struct ocf *ocf, struct buf *text)
 
 bool balancer_config_read(const struct ocf *ocf, struct buf *text)
 {
-    char path[BALANCER_PATH_BYTES];
-
-    balancer_path(ocf, "config", path);
-    return read_file(path, text) == 0;
+    return runfile_read(BALANCER_PATH(ocf, "config"), text) == 0;
 }
 
 void balancer_config_now(const struct ocf *ocf, struct buf *text)
 {
-    char path[BALANCER_PATH_BYTES];
-
-    balancer_path(ocf, "changing", path);
-    if (access(path, F_OK) != 0)
+    if (access(BALANCER_PATH(ocf, "changing"), F_OK) != 0)
         balancer_config_read(ocf, text);
 }
 
 void balancer_config_in_force(const struct ocf *ocf)
 {
-    char path[BALANCER_PATH_BYTES];
-
-    balancer_path(ocf, "changing", path);
-    unlink(path);
+    unlink(BALANCER_PATH(ocf, "changing"));
 }
 
 /* --- the check --- */
@@ -309,66 +230,31 @@ static int check(const struct ocf *ocf, const char *path)
     return own ? OCF_ERR_ARGS : OCF_ERR_GENERIC;
 }
 
-/* HAProxy warns of a file that is missing or empty. Before a reload, what is known of the
- * servers replaces it. */
-static int make_state_file(const struct ocf *ocf, const struct buf *config)
+static int take(const struct ocf *ocf, struct buf *text, bool keep)
 {
-    char path[BALANCER_PATH_BYTES];
-    struct buf text = {0}, state = {0};
-    int rc;
+    const char *fresh = BALANCER_PATH(ocf, "new");
+    const char *path = BALANCER_PATH(ocf, "config");
+    struct buf state = {0};
+    int rc, code;
 
-    balancer_path(ocf, "state", path);
-    buf_bytes(&text, config->data, config->len);
-    buf_u8(&text, '\0');
-    haproxy_change_first_state((const char *)text.data, &state);
-    rc = write_file(path, &state);
-    buf_free(&text);
+    /* HAProxy warns of a state file that is missing or empty. Before a reload, what is known of
+     * the servers replaces it. */
+    haproxy_change_first_state(buf_text(text), &state);
+    rc = runfile_write(BALANCER_PATH(ocf, "state"), state.data, state.len);
     buf_free(&state);
-    return rc;
-}
-
-void balancer_config_keep_state(const struct ocf *ocf, const struct buf *text)
-{
-    char path[BALANCER_PATH_BYTES];
-
-    balancer_path(ocf, "state", path);
-    write_file(path, text);
-}
-
-/* Whoever is killed before the program has taken it in leaves "changing" behind. */
-static int put_in_place(const struct ocf *ocf, const char *fresh,
-                        const char *path)
-{
-    char changing[BALANCER_PATH_BYTES];
-    struct buf nothing = {0};
-    int rc;
-
-    balancer_path(ocf, "changing", changing);
-    rc = write_file(changing, &nothing);
-    if (rc == 0 && rename(fresh, path) != 0)
-        rc = errno;
     if (rc == 0)
-        return OCF_SUCCESS;
-    ocf_reason(ocf, "cannot replace %s: %s", path, result_text(rc));
-    return OCF_ERR_GENERIC;
-}
-
-static int take(const struct ocf *ocf, const struct buf *text, bool keep)
-{
-    char fresh[BALANCER_PATH_BYTES], path[BALANCER_PATH_BYTES];
-    int rc = make_state_file(ocf, text), code;
-
-    balancer_path(ocf, "new", fresh);
-    balancer_path(ocf, "config", path);
-    if (rc == 0)
-        rc = write_file(fresh, text);
-    if (rc != 0) {
-        ocf_reason(ocf, "cannot write %s: %s", fresh, result_text(rc));
-        return OCF_ERR_GENERIC;
-    }
+        rc = runfile_write(fresh, text->data, text->len);
+    if (rc != 0)
+        return OCF_FAIL(ocf, OCF_ERR_GENERIC, "cannot write %s: %s", fresh,
+                        result_text(rc));
     code = check(ocf, fresh);
-    if (code == OCF_SUCCESS && keep)
-        code = put_in_place(ocf, fresh, path);
+    if (code == OCF_SUCCESS && keep) {
+        /* Whoever is killed before the program has taken it in leaves "changing" behind. */
+        rc = runfile_write(BALANCER_PATH(ocf, "changing"), "", 0);
+        if (rc != 0 || rename(fresh, path) != 0)
+            code = OCF_FAIL(ocf, OCF_ERR_GENERIC, "cannot replace %s: %s", path,
+                            result_text(rc != 0 ? rc : errno));
+    }
     unlink(fresh);
     return code;
 }
@@ -387,8 +273,7 @@ static bool lock(const struct ocf *ocf, int dir)
 }
 
 /* One at a time: an action that Pacemaker has forgotten may still be at it. */
-int balancer_config_take(const struct ocf *ocf, const struct buf *text,
-                         bool keep)
+int balancer_config_take(const struct ocf *ocf, struct buf *text, bool keep)
 {
     char path[PROGRAM_PATH_MAX];
     int dir, code = OCF_ERR_GENERIC;
@@ -412,10 +297,7 @@ void balancer_config_forget(const struct ocf *ocf)
 {
     static const char *const names[] = {"config", "changing", "new", "state",
                                         "stats",  "held",     "pid"};
-    char path[BALANCER_PATH_BYTES];
 
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        balancer_path(ocf, names[i], path);
-        unlink(path);
-    }
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+        unlink(BALANCER_PATH(ocf, names[i]));
 }

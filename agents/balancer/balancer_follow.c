@@ -37,13 +37,13 @@ void balancer_follow_leave(const struct ocf *ocf)
 
 static void set_health(const struct ocf *ocf, const char *backend, bool up)
 {
-    char stats[BALANCER_PATH_BYTES], command[2 * NODES_NAME_BYTES + 64];
+    char command[2 * NODES_NAME_BYTES + 64];
     struct buf answer = {0};
 
-    balancer_stats_socket(ocf, stats);
     snprintf(command, sizeof command, "set server servers/%s.primary health %s",
              backend, up ? "up" : "down");
-    haproxy_ask(stats, command, ocf_now_ms() + ANSWER_MS, &answer);
+    haproxy_ask(BALANCER_STATS(ocf), command, ocf_now_ms() + ANSWER_MS,
+                &answer);
     buf_free(&answer);
 }
 

@@ -1,6 +1,5 @@
 #include "agents/balancer/balancer_names.h"
 
-#include <arpa/inet.h>
 #include <netdb.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,6 +7,7 @@
 #include "agents/balancer/balancer_config.h"
 #include "agents/balancer/balancer_param.h"
 #include "agents/balancer/haproxy_cli.h"
+#include "agents/common/names.h"
 #include "agents/common/nodes.h"
 #include "agents/common/paths.h"
 
@@ -70,11 +70,8 @@ bool balancer_names_backends(const struct ocf *ocf)
 
 static bool has_names(const struct backends *backends)
 {
-    unsigned char address[sizeof(struct in6_addr)];
-
     for (size_t i = 0; i < backends->count; i++) {
-        if (inet_pton(AF_INET, backends->list[i].host, address) != 1 &&
-            inet_pton(AF_INET6, backends->list[i].host, address) != 1)
+        if (!names_is_ip(backends->list[i].host))
             return true;
     }
     return false;
@@ -82,7 +79,7 @@ static bool has_names(const struct backends *backends)
 
 bool balancer_names_in_use(const struct ocf *ocf, bool *found)
 {
-    char stats[BALANCER_PATH_BYTES], host[BACKENDS_NAME_BYTES];
+    char host[BACKENDS_NAME_BYTES];
     struct backends backends;
 
     *found = false;
@@ -92,9 +89,8 @@ bool balancer_names_in_use(const struct ocf *ocf, bool *found)
         !backends_parse(ocf_text(ocf, BALANCER_BACKENDS), &backends) ||
         !has_names(&backends))
         return true;
-    balancer_stats_socket(ocf, stats);
-    if (!haproxy_without_address(stats, ocf_now_ms() + ASK_MS, host,
-                                 sizeof host))
+    if (!haproxy_without_address(BALANCER_STATS(ocf), ocf_now_ms() + ASK_MS,
+                                 host, sizeof host))
         return true;
     *found = has_address(host);
     if (!*found)

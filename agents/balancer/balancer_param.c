@@ -1,6 +1,5 @@
 #include "agents/balancer/balancer_param.h"
 
-#include <arpa/inet.h>
 #include <ctype.h>
 #include <string.h>
 
@@ -8,14 +7,6 @@
 #include "agents/common/names.h"
 
 enum { PATH_BYTES = 256 };
-
-static bool is_ip(const char *text)
-{
-    unsigned char address[sizeof(struct in6_addr)];
-
-    return inet_pton(AF_INET, text, address) == 1 ||
-           inet_pton(AF_INET6, text, address) == 1;
-}
 
 /* What may stand in a configuration file as it is. */
 static bool is_plain(const char *text, const char *others)
@@ -72,7 +63,7 @@ const struct ocf_param balancer_params[BALANCER_PARAMS] = {
         {.name = "ip",
          .type = OCF_TYPE_STRING,
          .flags = OCF_RELOADABLE,
-         .accepts = is_ip,
+         .accepts = names_is_ip,
          .allowed = "an IPv4 or IPv6 address",
          .shortdesc = "Address that clients use",
          .longdesc =
@@ -265,43 +256,23 @@ const struct ocf_param balancer_params[BALANCER_PARAMS] = {
 /* Which of two parameters is missing or too much, beside the other. */
 static const char *clash_backends(const struct ocf *ocf, size_t *param)
 {
-    *param = BALANCER_BACKENDS;
-    if (ocf_given(ocf, BALANCER_CONFIGFILE))
-        return NULL;
-    if (ocf_given(ocf, BALANCER_BACKENDS) && ocf_given(ocf, BALANCER_GROUP))
-        return "set either backends or replica_group, not both";
-    if (!ocf_given(ocf, BALANCER_BACKENDS) && !ocf_given(ocf, BALANCER_GROUP))
-        return "set backends, replica_group or configfile";
-    return NULL;
-}
-
-static const char *clash_weights(const struct ocf *ocf, size_t *param)
-{
     bool weighted = strcmp(ocf_text(ocf, BALANCER_ALGORITHM), "weighted") == 0;
+    bool listed = ocf_given(ocf, BALANCER_BACKENDS);
     struct backends backends;
 
+    *param = BALANCER_BACKENDS;
+    if (listed == ocf_given(ocf, BALANCER_GROUP))
+        return listed ? "set either backends or replica_group, not both"
+                      : "set backends, replica_group or configfile";
     *param = BALANCER_WEIGHTS;
-    if (ocf_given(ocf, BALANCER_CONFIGFILE))
-        return NULL;
     if (weighted != ocf_given(ocf, BALANCER_WEIGHTS))
         return weighted ? "algorithm=weighted needs weights"
                         : "weights work only with algorithm=weighted";
-    if (ocf_given(ocf, BALANCER_BACKENDS) && weighted &&
+    if (listed && weighted &&
         (!backends_parse(ocf_text(ocf, BALANCER_BACKENDS), &backends) ||
          !backends_weigh(&backends, ocf_text(ocf, BALANCER_WEIGHTS))))
         return "it names a server that is not in backends";
     return NULL;
-}
-
-static const char *clash_check(const struct ocf *ocf, size_t *param)
-{
-    *param = BALANCER_AGENT_PORT;
-    return !ocf_given(ocf, BALANCER_CONFIGFILE) &&
-                   asks_database(ocf_text(ocf, BALANCER_CHECK)) &&
-                   !ocf_given(ocf, BALANCER_AGENT_PORT)
-               ? "check=primary and check=standby need the database's "
-                 "agent_port"
-               : NULL;
 }
 
 /* What nginx cannot do is refused, not forgotten. */
@@ -323,17 +294,19 @@ static const char *clash_nginx(const struct ocf *ocf, size_t *param)
 
 const char *balancer_clash(const struct ocf *ocf, size_t *param)
 {
-    const char *why = clash_backends(ocf, param);
+    bool generated = !ocf_given(ocf, BALANCER_CONFIGFILE);
+    bool database = asks_database(ocf_text(ocf, BALANCER_CHECK));
+    const char *why = generated ? clash_backends(ocf, param) : NULL;
 
     if (why == NULL)
-        why = clash_weights(ocf, param);
-    if (why == NULL)
         why = clash_nginx(ocf, param);
-    if (why == NULL && ocf_given(ocf, BALANCER_FOLLOWS) &&
-        strcmp(ocf_text(ocf, BALANCER_CHECK), "primary") != 0 &&
-        strcmp(ocf_text(ocf, BALANCER_CHECK), "standby") != 0) {
-        *param = BALANCER_FOLLOWS;
-        why = "it needs check=primary or check=standby";
-    }
-    return why != NULL ? why : clash_check(ocf, param);
+    if (why != NULL)
+        return why;
+    *param = BALANCER_FOLLOWS;
+    if (!database && ocf_given(ocf, BALANCER_FOLLOWS))
+        return "it needs check=primary or check=standby";
+    *param = BALANCER_AGENT_PORT;
+    if (generated && database && !ocf_given(ocf, BALANCER_AGENT_PORT))
+        return "check=primary and check=standby need the database's agent_port";
+    return NULL;
 }

@@ -1,7 +1,6 @@
 #include "agents/balancer/balancer_reload.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -16,10 +15,10 @@
 #include "agents/balancer/inlet.h"
 #include "agents/balancer/workers.h"
 #include "agents/common/program.h"
+#include "agents/common/runfile.h"
 #include "lib/stall.h"
 
 enum {
-    PROC_PATH = 64,
     PAUSE_MS = 10,
     ASK_MS = 500,     /* for HAProxy to answer what is asked again */
     BUSY_MS = 5000,   /* and what is not: it may get little CPU */
@@ -32,16 +31,9 @@ enum {
 /* nginx replaces its command line with its role. */
 bool balancer_is_nginx(pid_t master)
 {
-    char path[PROC_PATH], line[PROC_PATH] = "";
-    FILE *file;
+    char line[16];
 
-    snprintf(path, sizeof path, "/proc/%d/cmdline", master);
-    file = fopen(path, "re");
-    if (file == NULL)
-        return false;
-    if (fgets(line, sizeof line, file) == NULL)
-        line[0] = '\0';
-    fclose(file);
+    runfile_head(line, sizeof line, "/proc/%d/cmdline", master);
     return strncmp(line, "nginx: ", 7) == 0;
 }
 
@@ -81,15 +73,11 @@ static void find_inlet(struct inlet *inlet, pid_t master,
 /* The file "held" remembers it for the monitor. */
 bool balancer_is_held(const struct ocf *ocf)
 {
-    char path[BALANCER_PATH_BYTES];
-
-    balancer_path(ocf, "held", path);
-    return access(path, F_OK) == 0;
+    return access(BALANCER_PATH(ocf, "held"), F_OK) == 0;
 }
 
 void balancer_let_in(const struct ocf *ocf, pid_t master)
 {
-    char path[BALANCER_PATH_BYTES];
     struct workers workers;
     struct inlet inlet;
 
@@ -99,8 +87,7 @@ void balancer_let_in(const struct ocf *ocf, pid_t master)
         ocf_log(ocf, LOG_WARNING, "cannot reopen the port for new connections");
     inlet_close(&inlet);
     workers_close(&workers);
-    balancer_path(ocf, "held", path);
-    unlink(path);
+    unlink(BALANCER_PATH(ocf, "held"));
 }
 
 /* Connections already being opened are still accepted, by the current workers. */
@@ -108,14 +95,9 @@ static void hold(const struct ocf *ocf, pid_t master,
                  const struct workers *workers)
 {
     uint64_t until = ocf_now_ms() + QUIET_MS;
-    char path[BALANCER_PATH_BYTES];
     struct inlet inlet;
-    int fd;
 
-    balancer_path(ocf, "held", path);
-    fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-    if (fd >= 0)
-        close(fd);
+    runfile_write(BALANCER_PATH(ocf, "held"), "", 0);
     find_inlet(&inlet, master, workers);
     if (inlet.count == 0 || !inlet_hold(&inlet))
         ocf_log(ocf, LOG_WARNING,
@@ -146,20 +128,12 @@ static void tell_clients(const struct ocf *ocf, const char *stats)
     }
 }
 
-/* NUL-terminated. */
-static const char *text_of(struct buf *text)
-{
-    buf_u8(text, '\0');
-    text->len--;
-    return (const char *)text->data;
-}
-
 /* The socket of the process that runs, which may be about to move. */
 static void find_stats(const struct ocf *ocf, struct buf *before,
                        char path[BALANCER_PATH_BYTES])
 {
-    if (!haproxy_change_socket(text_of(before), path, BALANCER_PATH_BYTES))
-        balancer_stats_socket(ocf, path);
+    if (!haproxy_change_socket(buf_text(before), path, BALANCER_PATH_BYTES))
+        snprintf(path, BALANCER_PATH_BYTES, "%s", BALANCER_STATS(ocf));
 }
 
 /* Saves the state of the backends for the next process; empty if there is no answer.
@@ -180,9 +154,9 @@ static void save_state(const struct ocf *ocf, struct buf *before)
     if (rc != 0)
         buf_reset(&answer);
     balancer_config_read(ocf, &after);
-    haproxy_change_state(text_of(&answer), text_of(before), text_of(&after),
+    haproxy_change_state(buf_text(&answer), buf_text(before), buf_text(&after),
                          &fitting);
-    balancer_config_keep_state(ocf, &fitting);
+    runfile_write(BALANCER_PATH(ocf, "state"), fitting.data, fitting.len);
     buf_free(&answer);
     buf_free(&after);
     buf_free(&fitting);
@@ -219,7 +193,7 @@ static bool await_successor(const struct ocf *ocf, pid_t master,
     struct buf after = {0};
     bool told = !balancer_is_nginx(master) &&
                 balancer_config_read(ocf, &after) &&
-                haproxy_change_socket(text_of(&after), stats, sizeof stats);
+                haproxy_change_socket(buf_text(&after), stats, sizeof stats);
     int pid = -1;
 
     buf_free(&after);
@@ -266,22 +240,21 @@ static bool change_at_run_time(const struct ocf *ocf, pid_t master,
                                struct buf *before)
 {
     struct buf after = {0}, commands = {0}, answer = {0};
-    char stats[BALANCER_PATH_BYTES], *rest, *line;
+    char *rest, *line;
     uint64_t until = ocf_part_ms(ocf, 1, 2);
     bool done =
         !balancer_is_nginx(master) && !ocf_given(ocf, BALANCER_CONFIGFILE) &&
         before->len > 0 && balancer_config_read(ocf, &after) &&
-        haproxy_change_commands(text_of(before), text_of(&after), &commands);
+        haproxy_change_commands(buf_text(before), buf_text(&after), &commands);
 
-    balancer_stats_socket(ocf, stats);
-    rest = done ? (char *)text_of(&commands) : NULL;
+    rest = done ? buf_text(&commands) : NULL;
     while (done && (line = strsep(&rest, "\n")) != NULL) {
         if (*line == '\0')
             continue;
         buf_reset(&answer);
         /* HAProxy replies only with errors. */
-        done = haproxy_ask(stats, line, until, &answer) == 0 &&
-               strspn(text_of(&answer), " \n") == answer.len;
+        done = haproxy_ask(BALANCER_STATS(ocf), line, until, &answer) == 0 &&
+               strspn(buf_text(&answer), " \n") == answer.len;
     }
     buf_free(&after);
     buf_free(&commands);

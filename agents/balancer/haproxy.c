@@ -5,8 +5,6 @@
 
 static void write_global(const struct balance *balance, struct buf *text)
 {
-    char linger[BALANCE_TIME_BYTES];
-
     buf_printf(text,
                "# ocf:hotwarm:balancer made this file for the resource %s, and "
                "replaces it when\n"
@@ -32,14 +30,12 @@ static void write_global(const struct balance *balance, struct buf *text)
                "    server-state-file %s\n"
                "\n",
                balance->resource, balance->user, balance->user,
-               balance->stats_socket, balance_time(BALANCE_LINGER_MS, linger),
+               balance->stats_socket, BALANCE_TIME(BALANCE_LINGER_MS),
                balance->state_file);
 }
 
 static void write_defaults(const struct balance *balance, struct buf *text)
 {
-    char connect[BALANCE_TIME_BYTES], queue[BALANCE_TIME_BYTES];
-
     buf_printf(text,
                "defaults\n"
                "    mode http\n"
@@ -55,16 +51,14 @@ static void write_defaults(const struct balance *balance, struct buf *text)
                "    timeout queue %s\n"
                "    option abortonclose\n"
                "\n",
-               balance_time(balance->check_interval_ms / 2, connect),
-               balance_time(balance->queue_timeout_ms, queue));
+               BALANCE_TIME(balance->check_interval_ms / 2),
+               BALANCE_TIME(balance->queue_timeout_ms));
 }
 
 /* Clients of databases keep their connections, and may say nothing for days. */
 static void write_database_defaults(const struct balance *balance,
                                     struct buf *text)
 {
-    char connect[BALANCE_TIME_BYTES], queue[BALANCE_TIME_BYTES];
-
     buf_printf(
         text,
         "defaults\n"
@@ -80,8 +74,8 @@ static void write_database_defaults(const struct balance *balance,
         "closed.\n"
         "    timeout queue %s\n"
         "\n",
-        balance_time(balance->check_interval_ms / 2, connect),
-        balance_time(balance->queue_timeout_ms, queue));
+        BALANCE_TIME(balance->check_interval_ms / 2),
+        BALANCE_TIME(balance->queue_timeout_ms));
 }
 
 static void write_frontend(const struct balance *balance, struct buf *text)
@@ -116,9 +110,8 @@ static void write_frontend(const struct balance *balance, struct buf *text)
  * out for that would leave its load to the others, until none is left. */
 static void write_checks(const struct balance *balance, struct buf *text)
 {
-    char inter[BALANCE_TIME_BYTES], answer[BALANCE_TIME_BYTES];
+    const char *inter = BALANCE_TIME(balance->check_interval_ms / 2);
 
-    balance_time(balance->check_interval_ms / 2, inter);
     if (balance->check_path != NULL)
         buf_printf(text,
                    "    option httpchk GET %s\n"
@@ -126,7 +119,7 @@ static void write_checks(const struct balance *balance, struct buf *text)
                    "load, an answer may take longer.\n"
                    "    timeout check %s\n",
                    balance->check_path,
-                   balance_time(balance->check_interval_ms * 10, answer));
+                   BALANCE_TIME(balance->check_interval_ms * 10));
     buf_printf(text,
                "    default-server check inter %s fall 1 rise 1 maxconn %u "
                "init-addr libc,none\n",
@@ -155,9 +148,8 @@ static void write_server(const struct balance *balance,
 static void write_databases(const struct balance *balance, struct buf *text)
 {
     bool reads = balance->role == BALANCE_STANDBYS;
-    char inter[BALANCE_TIME_BYTES];
+    const char *inter = BALANCE_TIME(balance->check_interval_ms / 2);
 
-    balance_time(balance->check_interval_ms / 2, inter);
     buf_printf(text,
                "backend servers\n"
                "    balance %s\n"

@@ -6,31 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/un.h>
-#include <unistd.h>
 
+#include "lib/ctl.h"
 #include "lib/ocf.h"
 
 enum { ANSWER_MAX = 4 * 1024 * 1024, PIECE = 4096 };
-
-/* A connection to a Unix socket is made at once, or not. */
-static int dial(const char *path, int *fd)
-{
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
-    int rc = 0;
-
-    if (strlen(path) >= sizeof address.sun_path)
-        return ENAMETOOLONG;
-    memcpy(address.sun_path, path, strlen(path) + 1);
-    *fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (*fd < 0)
-        return errno;
-    if (connect(*fd, (struct sockaddr *)&address, sizeof address) != 0) {
-        rc = errno;
-        close(*fd);
-    }
-    return rc;
-}
 
 /* Until the other side closes. */
 static int hear(int fd, uint64_t deadline_ms, struct buf *answer)
@@ -61,16 +41,17 @@ int haproxy_ask(const char *socket, const char *command, uint64_t deadline_ms,
                 struct buf *answer)
 {
     char line[PIECE];
-    int len = snprintf(line, sizeof line, "%s\n", command), fd, rc;
+    int len = snprintf(line, sizeof line, "%s\n", command);
+    struct ctl *ctl;
+    int rc = ctl_open(&ctl, socket, 0); /* at once, or not */
 
-    rc = dial(socket, &fd);
     if (rc != 0)
-        return rc;
-    if (send(fd, line, (size_t)len, MSG_NOSIGNAL) != len)
+        return rc == ETIMEDOUT ? EAGAIN : rc;
+    if (send(ctl_socket(ctl), line, (size_t)len, MSG_NOSIGNAL) != len)
         rc = EAGAIN;
     else
-        rc = hear(fd, deadline_ms, answer);
-    close(fd);
+        rc = hear(ctl_socket(ctl), deadline_ms, answer);
+    ctl_close(ctl);
     return rc;
 }
 
@@ -94,8 +75,7 @@ static int ask_info(const char *socket, const char *key, uint64_t deadline_ms)
     int count = -1;
 
     if (haproxy_ask(socket, "show info", deadline_ms, &info) == 0) {
-        buf_u8(&info, '\0');
-        line = strstr((const char *)info.data, key);
+        line = strstr(buf_text(&info), key);
         if (line != NULL)
             count = atoi(line + strlen(key));
     }
@@ -121,8 +101,7 @@ bool haproxy_without_address(const char *socket, uint64_t deadline_ms,
     bool found = false;
 
     if (haproxy_ask(socket, "show servers state", deadline_ms, &answer) == 0) {
-        buf_u8(&answer, '\0');
-        rest = (char *)answer.data;
+        rest = buf_text(&answer);
         /* The 5th word is the address, the 18th what was written for it. */
         while (!found && (line = strsep(&rest, "\n")) != NULL)
             found = sscanf(line,

@@ -3,15 +3,12 @@
 
 static void write_upstream(const struct balance *balance, struct buf *text)
 {
-    char interval[BALANCE_TIME_BYTES];
-
     buf_printf(text,
                "    upstream servers {\n"
                "        # All processes share the request counts.\n"
                "        zone servers 256k;\n"
                "%s",
                balance->leastconn ? "        least_conn;\n" : "");
-    balance_time(balance->check_interval_ms, interval);
     for (size_t i = 0; i < balance->backends.count; i++) {
         const struct backend *backend = &balance->backends.list[i];
 
@@ -22,15 +19,14 @@ static void write_upstream(const struct balance *balance, struct buf *text)
         else
             buf_printf(text,
                        " weight=%u max_conns=%u max_fails=1 fail_timeout=%s;\n",
-                       backend->weight, balance->maxconn, interval);
+                       backend->weight, balance->maxconn,
+                       BALANCE_TIME(balance->check_interval_ms));
     }
     buf_printf(text, "    }\n");
 }
 
 static void write_server(const struct balance *balance, struct buf *text)
 {
-    char connect[BALANCE_TIME_BYTES];
-
     buf_printf(
         text,
         "    server {\n"
@@ -57,13 +53,11 @@ static void write_server(const struct balance *balance, struct buf *text)
         "        }\n"
         "    }\n",
         balance->port, balance->maxconn * balance->backends.count,
-        balance_time(balance->check_interval_ms / 2, connect));
+        BALANCE_TIME(balance->check_interval_ms / 2));
 }
 
 void nginx_write(const struct balance *balance, struct buf *text)
 {
-    char linger[BALANCE_TIME_BYTES];
-
     buf_printf(
         text,
         "# ocf:hotwarm:balancer made this file for the resource %s, and "
@@ -93,7 +87,7 @@ void nginx_write(const struct balance *balance, struct buf *text)
         "        default upgrade;\n"
         "    }\n",
         balance->resource, balance->user, balance->pid_file,
-        balance_time(BALANCE_LINGER_MS, linger));
+        BALANCE_TIME(BALANCE_LINGER_MS));
     write_upstream(balance, text);
     write_server(balance, text);
     buf_printf(text, "}\n");

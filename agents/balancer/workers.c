@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agents/common/runfile.h"
 #include "lib/newer_calls.h"
 #include "lib/ocf.h"
 
@@ -19,18 +20,13 @@ enum { PROC_PATH = 64, PAUSE_MS = 10 };
  * have any letter in it. */
 static pid_t parent_of(pid_t pid, uint64_t *begun)
 {
-    char path[PROC_PATH], line[512] = "", state;
+    char line[512], state;
     const char *behind;
-    FILE *file;
     int parent;
 
     *begun = 0;
-    snprintf(path, sizeof path, "/proc/%d/stat", pid);
-    file = fopen(path, "re");
-    if (file == NULL)
-        return -1;
-    behind = fgets(line, sizeof line, file) != NULL ? strrchr(line, ')') : NULL;
-    fclose(file);
+    runfile_head(line, sizeof line, "/proc/%d/stat", pid);
+    behind = strrchr(line, ')');
     if (behind == NULL ||
         sscanf(behind,
                ") %c %d %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s "

@@ -8,19 +8,12 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "lib/buf.h"
+#include "agents/common/runfile.h"
 
 bool callback_load(const char *path, struct buf *text)
 {
-    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-    char bytes[4096];
-    ssize_t len = -1;
-
-    while (fd >= 0 && (len = read(fd, bytes, sizeof bytes)) > 0)
-        buf_bytes(text, bytes, (size_t)len);
-    if (fd >= 0)
-        close(fd);
-    return len == 0 && text->len > 0 && text->data[text->len - 1] == '\0';
+    return runfile_read(path, text) == 0 && text->len > 0 &&
+           text->data[text->len - 1] == '\0';
 }
 
 static bool is_about_one_action(const char *variable)
@@ -36,34 +29,18 @@ static bool is_about_one_action(const char *variable)
     return false;
 }
 
-static int replace(const char *path, const struct buf *text)
-{
-    char fresh[PATH_MAX];
-    int fd, rc = 0;
-
-    snprintf(fresh, sizeof fresh, "%s~", path);
-    fd = open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW,
-              0600);
-    if (fd < 0)
-        return errno;
-    errno = ENOSPC;
-    if (write(fd, text->data, text->len) != (ssize_t)text->len ||
-        rename(fresh, path) != 0)
-        rc = errno;
-    close(fd);
-    return rc;
-}
-
 int callback_store(const char *path, const struct buf *text)
 {
     struct buf old = {0};
-    int rc = callback_load(path, &old) && old.len == text->len &&
-                     memcmp(old.data, text->data, old.len) == 0
-                 ? EALREADY
-                 : replace(path, text);
+    char fresh[PATH_MAX];
+    int rc = EALREADY;
 
+    snprintf(fresh, sizeof fresh, "%s~", path);
+    if (!callback_load(path, &old) || old.len != text->len ||
+        memcmp(old.data, text->data, old.len) != 0)
+        rc = runfile_write(fresh, text->data, text->len);
     buf_free(&old);
-    return rc;
+    return rc == 0 && rename(fresh, path) != 0 ? errno : rc;
 }
 
 /* Pacemaker passes the variables in no fixed order. */

@@ -11,10 +11,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "agents/common/runfile.h"
 #include "lib/newer_calls.h"
 #include "lib/stall.h"
 
-/* Long enough for /proc/PID/fdinfo/FD with numbers of any size. */
+/* Long enough for /proc/PID/fd with numbers of any size. */
 enum { PROC_PATH = 64, DIGITS = 9, NAME = 64 };
 
 /* The number that is a name in /proc; -1: it is none. */
@@ -31,19 +32,12 @@ static int number_of(const char *name)
  * somebody who looks: instance_locked). */
 static bool has_lock(pid_t pid, int fd)
 {
-    char path[PROC_PATH], line[256];
-    bool found = false;
-    FILE *file;
+    char text[512];
+    const char *locks;
 
-    snprintf(path, sizeof path, "/proc/%d/fdinfo/%d", pid, fd);
-    file = fopen(path, "re");
-    if (file == NULL)
-        return false;
-    while (!found && fgets(line, sizeof line, file) != NULL)
-        found =
-            strncmp(line, "lock:", 5) == 0 && strstr(line, " WRITE ") != NULL;
-    fclose(file);
-    return found;
+    runfile_head(text, sizeof text, "/proc/%d/fdinfo/%d", pid, fd);
+    locks = strstr(text, "\nlock:");
+    return locks != NULL && strstr(locks, " WRITE ") != NULL;
 }
 
 /* Whether a descriptor of the process is the file, with a lock. */
@@ -72,17 +66,11 @@ static bool holds(pid_t pid, const struct stat *wanted)
 /* " 123 (hotwarmd)", and ", state D" for one that no signal reaches. */
 static void add_name(pid_t pid, char *names, size_t size)
 {
-    char path[PROC_PATH], text[NAME * 2] = "", name[NAME] = "?", state = '?';
+    char text[NAME * 2], name[NAME] = "?", state = '?';
     size_t len = strlen(names);
-    FILE *file;
 
-    snprintf(path, sizeof path, "/proc/%d/stat", pid);
-    file = fopen(path, "re");
-    if (file != NULL) {
-        if (fgets(text, sizeof text, file) != NULL)
-            sscanf(text, "%*d (%63[^)]) %c", name, &state);
-        fclose(file);
-    }
+    runfile_head(text, sizeof text, "/proc/%d/stat", pid);
+    sscanf(text, "%*d (%63[^)]) %c", name, &state);
     snprintf(names + len, size - len, "%s%d (%s%s)", len > 0 ? " " : "", pid,
              name, state == 'D' ? ", state D" : "");
 }

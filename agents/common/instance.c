@@ -174,6 +174,20 @@ enum instance_state instance_look(const struct instance *instance,
     return INSTANCE_SILENT;
 }
 
+bool instance_value(const struct instance *instance, const char *key,
+                    uint64_t deadline_ms, char value[INSTANCE_WHY_MAX])
+{
+    struct ctl_status status;
+    bool runs = instance_look(instance, deadline_ms, &status, value) ==
+                INSTANCE_RUNNING;
+    const char *found = runs ? ctl_status_get(&status, key) : NULL;
+
+    snprintf(value, INSTANCE_WHY_MAX, "%s", found != NULL ? found : "");
+    if (runs)
+        ctl_status_free(&status);
+    return runs;
+}
+
 enum instance_state instance_tell(const struct instance *instance,
                                   const char *verb, uint64_t deadline_ms,
                                   char why[INSTANCE_WHY_MAX])
@@ -254,6 +268,18 @@ bool instance_ask_supervisor(const struct instance *instance, const char *line,
     close(poller.fd);
     text[len] = '\0';
     return got == 0 && len >= 3 && strcmp(text + len - 3, "ok\n") == 0;
+}
+
+bool instance_field(const char *text, const char *prefix, char *value,
+                    size_t size)
+{
+    const char *at = strstr(text, prefix);
+
+    while (at != NULL && at > text && at[-1] != '\n')
+        at = strstr(at + 1, prefix);
+    text = at != NULL ? at + strlen(prefix) : "";
+    snprintf(value, size, "%.*s", (int)strcspn(text, "\n"), text);
+    return at != NULL;
 }
 
 bool instance_await_score(const struct instance *instance, uint64_t deadline_ms)

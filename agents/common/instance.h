@@ -70,6 +70,10 @@ enum instance_state instance_look(const struct instance *instance,
                                   struct ctl_status *status,
                                   char why[INSTANCE_WHY_MAX]);
 
+/* One value of such a look; "" unless it is RUNNING and has that key. True: it is RUNNING. */
+bool instance_value(const struct instance *instance, const char *key,
+                    uint64_t deadline_ms, char value[INSTANCE_WHY_MAX]);
+
 /* Whether somebody holds the lock. False too when that cannot be told. */
 bool instance_locked(const struct instance *instance);
 
@@ -85,6 +89,10 @@ enum instance_state instance_tell(const struct instance *instance,
  * when that did not come, or not all of it by the deadline, or is an error. */
 bool instance_ask_supervisor(const struct instance *instance, const char *line,
                              uint64_t deadline_ms, char *text, size_t size);
+
+/* Of such an answer: the rest of the first line that begins with `prefix`. False, with "": none. */
+bool instance_field(const char *text, const char *prefix, char *value,
+                    size_t size);
 
 /* For a probe: sets the promotion score again, which a restarted Pacemaker has forgotten.
  * Waits for that briefly, because Pacemaker demotes an instance that has none. */

@@ -6,7 +6,6 @@
 #include <poll.h>
 #include <pwd.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,84 +19,7 @@
 #include "lib/result.h"
 #include "lib/stall.h"
 
-enum { POLL_STEP_MS = 5 };
-
-#if !__GLIBC_PREREQ(2, 34)
-#include <dirent.h>
-
-/* Those that are open now; to close another one is no error there. */
-static int posix_spawn_file_actions_addclosefrom_np(
-    posix_spawn_file_actions_t *actions, int from)
-{
-    DIR *open = opendir("/proc/self/fd");
-    struct dirent *entry;
-    int rc = open == NULL ? errno : 0;
-
-    while (rc == 0 && (entry = readdir(open)) != NULL) {
-        int fd = atoi(entry->d_name);
-        if (fd >= from)
-            rc = posix_spawn_file_actions_addclose(actions, fd);
-    }
-    if (open != NULL)
-        closedir(open);
-    return rc;
-}
-#endif
-
-/* Descriptors above 2 that we did not open may lack close-on-exec. */
-static int describe(posix_spawn_file_actions_t *actions, int errors)
-{
-    int rc = posix_spawn_file_actions_addopen(actions, STDIN_FILENO,
-                                              "/dev/null", O_RDONLY, 0);
-    if (rc == 0)
-        rc = posix_spawn_file_actions_addopen(actions, STDOUT_FILENO,
-                                              "/dev/null", O_WRONLY, 0);
-    if (rc == 0)
-        rc = posix_spawn_file_actions_adddup2(actions, errors, STDERR_FILENO);
-    if (rc == 0)
-        rc = posix_spawn_file_actions_addclosefrom_np(actions,
-                                                      STDERR_FILENO + 1);
-    return rc;
-}
-
-/* Returns the end of the pipe that the program writes to; or -1, with errno. */
-static int open_errors(struct launch *launch)
-{
-    int ends[2];
-
-    *launch = (struct launch){.errors = -1, .fresh = true};
-    if (pipe2(ends, O_CLOEXEC) != 0)
-        return -1;
-    fcntl(ends[0], F_SETFL, O_NONBLOCK);
-    launch->errors = ends[0];
-    return ends[1];
-}
-
-static int end_start(struct launch *launch, int errors, int rc)
-{
-    close(errors);
-    if (rc != 0)
-        launch_end(launch);
-    return rc;
-}
-
-int launch_start(struct launch *launch, char *const *argv)
-{
-    posix_spawn_file_actions_t actions;
-    int rc, errors = open_errors(launch);
-
-    if (errors < 0)
-        return errno;
-    rc = posix_spawn_file_actions_init(&actions);
-    if (rc == 0) {
-        rc = describe(&actions, errors);
-        if (rc == 0)
-            rc = posix_spawn(&launch->pid, argv[0], &actions, NULL, argv,
-                             environ);
-        posix_spawn_file_actions_destroy(&actions);
-    }
-    return end_start(launch, errors, rc);
-}
+enum { POLL_STEP_MS = 5, REPORT_FD = 3 };
 
 /* The user must not be able to type into root's terminal. setsid would do that too, but would
  * leave the process group, which Pacemaker kills when an action times out. */
@@ -124,32 +46,69 @@ static void set_environment(uid_t uid)
     setenv("HOME", user->pw_dir, 1);
 }
 
-static void execute_as(char *const *argv, uid_t uid, int output, int errors)
+/* Descriptors above 2 that we did not open may lack close-on-exec. */
+static void execute(char *const *argv, const uid_t *uid, int output, int errors,
+                    int report)
 {
     int null = open("/dev/null", O_RDWR);
 
-    set_environment(uid);
+    if (uid != NULL)
+        set_environment(*uid);
     if (null >= 0 && dup2(errors, STDERR_FILENO) >= 0 &&
         dup2(null, STDIN_FILENO) >= 0 &&
         dup2(output >= 0 ? output : null, STDOUT_FILENO) >= 0 &&
-        leave_terminal() && chdir("/") == 0 && as_user_become(uid) == 0 &&
-        syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, 0) == 0)
+        (uid == NULL ||
+         (leave_terminal() && chdir("/") == 0 && as_user_become(*uid) == 0)) &&
+        (report = dup2(report, REPORT_FD)) >= 0 &&
+        fcntl(report, F_SETFD, FD_CLOEXEC) == 0 &&
+        syscall(SYS_close_range, REPORT_FD + 1, ~0U, 0) == 0)
         execv(argv[0], argv);
-    dprintf(STDERR_FILENO, "%s: %s\n", argv[0], strerror(errno));
+    if (uid == NULL)
+        (void)!write(report, &errno, sizeof errno);
+    else
+        dprintf(STDERR_FILENO, "%s: %s\n", argv[0], strerror(errno));
     _exit(127);
+}
+
+/* `uid` NULL: as this process, and the result includes that of execv. */
+static int start(struct launch *launch, char *const *argv, const uid_t *uid,
+                 int output)
+{
+    int errors[2], report[2], rc = 0;
+
+    *launch = (struct launch){.errors = -1, .fresh = true};
+    if (pipe2(errors, O_CLOEXEC) != 0)
+        return errno;
+    fcntl(errors[0], F_SETFL, O_NONBLOCK);
+    launch->errors = errors[0];
+    if (pipe2(report, O_CLOEXEC) == 0) {
+        launch->pid = fork();
+        if (launch->pid == 0)
+            execute(argv, uid, output, errors[1], report[1]);
+        rc = launch->pid < 0 ? errno : 0;
+        close(report[1]);
+        if (uid == NULL &&
+            TEMP_FAILURE_RETRY(read(report[0], &rc, sizeof rc)) > 0)
+            waitpid(launch->pid, NULL, 0);
+        close(report[0]);
+    } else {
+        rc = errno;
+    }
+    close(errors[1]);
+    if (rc != 0)
+        launch_end(launch);
+    return rc;
+}
+
+int launch_start(struct launch *launch, char *const *argv)
+{
+    return start(launch, argv, NULL, -1);
 }
 
 int launch_start_as(struct launch *launch, char *const *argv, uid_t uid,
                     int output)
 {
-    int errors = open_errors(launch);
-
-    if (errors < 0)
-        return errno;
-    launch->pid = fork();
-    if (launch->pid == 0)
-        execute_as(argv, uid, output, errors);
-    return end_start(launch, errors, launch->pid < 0 ? errno : 0);
+    return start(launch, argv, &uid, output);
 }
 
 static void take(struct launch *launch, const char *bytes, size_t len)
@@ -251,8 +210,7 @@ static int run(const struct ocf *ocf, char *const *argv, const uid_t *uid)
     const char *name = slash != NULL ? slash + 1 : argv[0];
     struct launch launch;
 
-    int rc = uid != NULL ? launch_start_as(&launch, argv, *uid, -1)
-                         : launch_start(&launch, argv);
+    int rc = start(&launch, argv, uid, -1);
     if (rc != 0) {
         ocf_reason(ocf, "cannot start %s: %s", argv[0], result_text(rc));
         return rc == ENOENT || rc == EACCES ? OCF_ERR_INSTALLED

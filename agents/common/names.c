@@ -1,5 +1,6 @@
 #include "agents/common/names.h"
 
+#include <arpa/inet.h>
 #include <ctype.h>
 #include <limits.h>
 #include <string.h>
@@ -30,6 +31,14 @@ bool names_is_database(const char *text)
 
     return text[0] != '.' && strcspn(text, "/ :") == len &&
            (len < 6 || strcmp(text + len - 6, "-clone") != 0);
+}
+
+bool names_is_ip(const char *text)
+{
+    unsigned char address[sizeof(struct in6_addr)];
+
+    return inet_pton(AF_INET, text, address) == 1 ||
+           inet_pton(AF_INET6, text, address) == 1;
 }
 
 bool names_is_path(const char *text)

@@ -17,6 +17,9 @@ bool names_is_group(const char *text);
 #define NAMES_DATABASE_ALLOWED "the name of a database resource, without -clone"
 bool names_is_database(const char *text);
 
+/* An IPv4 or IPv6 address. */
+bool names_is_ip(const char *text);
+
 /* Absolute, and printable. */
 bool names_is_path(const char *text);
 

@@ -1,11 +1,11 @@
 #include "agents/common/nodes.h"
 
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "agents/common/names.h"
 #include "lib/corosync_conf.h"
 
 enum { LINKS = 8 }; /* as many as Corosync has */
@@ -157,16 +157,6 @@ int nodes_read_links(const char *path, const char *preferred,
     return rc;
 }
 
-/* Pacemaker calls a node that the list gives an IP address, but no name, by its host
- * name. */
-static bool has_own_name(const struct node *node)
-{
-    unsigned char address[sizeof(struct in6_addr)];
-
-    return inet_pton(AF_INET, node->name, address) != 1 &&
-           inet_pton(AF_INET6, node->name, address) != 1;
-}
-
 enum nodes_answer nodes_look(const struct nodes *nodes, const char *name,
                              const char **own)
 {
@@ -180,7 +170,9 @@ enum nodes_answer nodes_look(const struct nodes *nodes, const char *name,
                 *own = node->name;
             return NODES_PRESENT;
         }
-        if (!has_own_name(node))
+        /* Pacemaker calls a node that the list gives an IP address, but no name, by its host
+         * name. */
+        if (names_is_ip(node->name))
             answer = NODES_UNKNOWN;
     }
     return answer;

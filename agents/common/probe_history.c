@@ -1,6 +1,5 @@
 #include "agents/common/probe_history.h"
 
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,6 +8,7 @@
 
 #include "agents/common/cib.h"
 #include "agents/common/paths.h"
+#include "agents/common/runfile.h"
 #include "lib/ocf.h"
 
 enum { DELETE_MS = 1500 }; /* an action keeps 2 s of its time-out in reserve */
@@ -27,7 +27,6 @@ void probe_history_note(const char *action, int code)
 {
     const char *resource = getenv("OCF_RESOURCE_INSTANCE");
     char path[PATH_MAX];
-    int fd;
 
     if (strcmp(action, "monitor") != 0 || resource == NULL ||
         strchr(resource, '/') != NULL ||
@@ -36,12 +35,8 @@ void probe_history_note(const char *action, int code)
     snprintf(path, sizeof path, "%s/%s.probed", paths_run_dir(), resource);
     if (code != OCF_SUCCESS && code != OCF_RUNNING_PROMOTED)
         return;
-    if (ocf_meta("interval", 0) > 0) {
-        if (unlink(path) == 0)
-            probe_history_delete();
-        return;
-    }
-    fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-    if (fd >= 0)
-        close(fd);
+    if (ocf_meta("interval", 0) == 0)
+        runfile_write(path, "", 0);
+    else if (unlink(path) == 0)
+        probe_history_delete();
 }

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
+#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
@@ -90,7 +91,7 @@ static void find(const struct ocf *ocf, struct instance *instance)
     snprintf(instance->lock, sizeof instance->lock, "%s/lock", dir);
 }
 
-/* True when it said "ok"; else why not: "" when it said nothing at all. */
+/* True when it said "ok"; else `text` says why not. */
 static bool ask_until(const struct ocf *ocf, const char *line,
                       uint64_t until_ms, char text[ANSWER_MAX])
 {
@@ -101,10 +102,10 @@ static bool ask_until(const struct ocf *ocf, const char *line,
     if (instance_ask_supervisor(&instance, line, until_ms, text, ANSWER_MAX))
         return true;
     text[strcspn(text, "\n")] = '\0';
-    if (strncmp(text, "error ", 6) == 0)
+    if (strncmp(text, "error ", 6) == 0 && text[6] != '\0')
         memmove(text, text + 6, strlen(text + 6) + 1);
     else
-        text[0] = '\0';
+        snprintf(text, ANSWER_MAX, "hotwarm-program does not answer");
     return false;
 }
 
@@ -122,32 +123,17 @@ void program_stalls(const struct ocf *ocf, struct stall *stall)
 }
 
 /* As ask, for an action: gives the reason. */
-static int tell(const struct ocf *ocf, const char *line)
+__attribute__((format(printf, 2, 3))) static int tell(const struct ocf *ocf,
+                                                      const char *format, ...)
 {
-    char text[ANSWER_MAX];
+    char line[64], text[ANSWER_MAX];
+    va_list list;
 
-    if (ask(ocf, line, text))
-        return OCF_SUCCESS;
-    ocf_reason(ocf, "%s",
-               *text != '\0' ? text : "hotwarm-program does not answer");
-    return OCF_ERR_GENERIC;
-}
-
-/* The value of "name value" in the answer to "status". */
-static void take(const char *text, const char *name, char *value, size_t size)
-{
-    size_t len = strlen(name);
-
-    *value = '\0';
-    while (text != NULL && *text != '\0') {
-        if (strncmp(text, name, len) == 0 && text[len] == ' ') {
-            text += len + 1;
-            snprintf(value, size, "%.*s", (int)strcspn(text, "\n"), text);
-            return;
-        }
-        text = strchr(text, '\n');
-        text = text != NULL ? text + 1 : NULL;
-    }
+    va_start(list, format);
+    vsnprintf(line, sizeof line, format, list);
+    va_end(list);
+    return ask(ocf, line, text) ? OCF_SUCCESS
+                                : OCF_FAIL(ocf, OCF_ERR_GENERIC, "%s", text);
 }
 
 static enum program_state state_of(const char *name)
@@ -180,14 +166,14 @@ static void look_until(const struct ocf *ocf, uint64_t until_ms,
         }
         poll(NULL, 0, PAUSE_MS);
     }
-    take(text, "state", value, sizeof value);
+    instance_field(text, "state ", value, sizeof value);
     seen->answered = true;
     seen->state = state_of(value);
     snprintf(seen->why, sizeof seen->why, "the program is %s", value);
-    take(text, "role", value, sizeof value);
+    instance_field(text, "role ", value, sizeof value);
     seen->promoted = strcmp(value, "promoted") == 0;
-    take(text, "token", seen->token, sizeof seen->token);
-    take(text, "pid", value, sizeof value);
+    instance_field(text, "token ", seen->token, sizeof seen->token);
+    instance_field(text, "pid ", value, sizeof value);
     seen->pid = atoi(value);
     if (ocf_is_probe(ocf) && seen->state == PROGRAM_RUNS)
         instance_refresh(&instance, ocf_part_ms(ocf, 1, 4));
@@ -343,44 +329,31 @@ static void take_last_look(void *context)
     instance_stalls(&last->instance, &last->stall);
 }
 
-/* As tell. hotwarm-program kills a program that is not ready within `limit_ms`, so its
- * state is noted shortly before. */
-static int tell_and_watch(const struct ocf *ocf, const char *line,
-                          uint64_t limit_ms)
-{
-    struct last_look last = {.stall.state = STALL_NONE};
-    struct overdue overdue;
-    int code;
-
-    find(ocf, &last.instance);
-    overdue_begin(&overdue, ocf_now_ms() + limit_ms / 4 * 3, take_last_look,
-                  &last);
-    code = tell(ocf, line);
-    if (overdue_end(&overdue) && code != OCF_SUCCESS)
-        ocf_explain(ocf, &last.stall);
-    return code;
-}
-
 /* So long that there is time to say what is missing, and to end it. */
 int program_begin(const struct ocf *ocf)
 {
     uint64_t now = ocf_now_ms(), deadline = ocf_deadline_ms(ocf);
     uint64_t left = deadline > now ? deadline - now : 0;
     uint64_t rest = left / 8 < REST_MAX_MS ? left / 8 : REST_MAX_MS;
-    char line[64];
+    struct last_look last = {.stall.state = STALL_NONE};
+    struct overdue overdue;
+    int code;
 
     left = left - rest < LIMIT_MS ? left - rest : LIMIT_MS;
-    snprintf(line, sizeof line, "begin %" PRIu64 "\n", left);
-    return tell_and_watch(ocf, line, left);
+    find(ocf, &last.instance);
+    /* hotwarm-program kills a program that is not ready by then, so its state is noted shortly
+     * before. */
+    overdue_begin(&overdue, now + left / 4 * 3, take_last_look, &last);
+    code = tell(ocf, "begin %" PRIu64 "\n", left);
+    if (overdue_end(&overdue) && code != OCF_SUCCESS)
+        ocf_explain(ocf, &last.stall);
+    return code;
 }
 
 int program_end(const struct ocf *ocf)
 {
-    char line[64];
-
     signal(PROGRAM_INTERRUPT, SIG_DFL);
-    snprintf(line, sizeof line, "end %" PRIu64 "\n", left_ms(ocf));
-    return tell(ocf, line);
+    return tell(ocf, "end %" PRIu64 "\n", left_ms(ocf));
 }
 
 int program_stop(const struct ocf *ocf)
@@ -395,24 +368,16 @@ int program_stop(const struct ocf *ocf)
 
 int program_signal(const struct ocf *ocf, const char *signal)
 {
-    char line[64];
-
     sigaction(PROGRAM_INTERRUPT, &(struct sigaction){.sa_handler = SIG_DFL},
               NULL);
-    snprintf(line, sizeof line, "signal %s\n", signal);
-    return tell(ocf, line);
+    return tell(ocf, "signal %s\n", signal);
 }
 
 int program_set_role(const struct ocf *ocf, bool promoted, const char *token)
 {
-    char line[64];
-
-    if (promoted)
-        snprintf(line, sizeof line, "role promoted%s%s\n",
-                 *token != '\0' ? " " : "", token);
-    else
-        snprintf(line, sizeof line, "role unpromoted\n");
-    return tell(ocf, line);
+    if (!promoted)
+        return tell(ocf, "role unpromoted\n");
+    return tell(ocf, "role promoted%s%s\n", *token != '\0' ? " " : "", token);
 }
 
 bool program_set_score(const struct ocf *ocf, enum program_score score)
@@ -435,8 +400,7 @@ bool program_serves(const struct ocf *ocf, unsigned port, const char *word,
     snprintf(line, sizeof line, "serves %u %s\n", port, word);
     if (ask(ocf, line, text))
         return true;
-    snprintf(why, PROGRAM_WHY_MAX, "%.500s",
-             *text != '\0' ? text : "hotwarm-program does not answer");
+    snprintf(why, PROGRAM_WHY_MAX, "%.500s", text);
     return false;
 }
 
@@ -452,7 +416,6 @@ int program_run(const struct ocf *ocf, const char *command)
     else if (ask(ocf, line, text))
         return OCF_SUCCESS;
     else
-        ocf_reason(ocf, "the command '%.40s' failed: %s", command,
-                   *text != '\0' ? text : "hotwarm-program does not answer");
+        ocf_reason(ocf, "the command '%.40s' failed: %s", command, text);
     return OCF_ERR_GENERIC;
 }

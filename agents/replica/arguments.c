@@ -1,7 +1,6 @@
 #include "agents/replica/arguments.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -39,58 +38,42 @@ static int64_t expected_voters(const struct ocf *ocf)
     return instances % 2 == 0 && instances > 2 ? instances - 1 : instances;
 }
 
-__attribute__((format(printf, 2, 3))) static void argument(
-    struct arguments *arguments, const char *format, ...)
-{
-    va_list args;
-
-    va_start(args, format);
-    vsnprintf(arguments->text[arguments->count], ARGUMENT_BYTES, format, args);
-    va_end(args);
-    arguments->argv[arguments->count] = arguments->text[arguments->count];
-    arguments->argv[++arguments->count] = NULL;
-}
-
 /* Times in milliseconds, sizes in bytes. */
-void arguments_fill(const struct ocf *ocf, struct arguments *arguments)
+void arguments_fill(const struct ocf *ocf, struct argv *argv)
 {
     char dir[REPLICA_DIR_BYTES];
 
     arguments_state_dir(ocf, dir);
-    arguments->count = 0;
-    argument(arguments, "%s", paths_supervise());
-    argument(arguments, "--group=%s", ocf_text(ocf, REPLICA_GROUP));
-    argument(arguments, "--mode=%s", ocf_text(ocf, REPLICA_MODE));
-    argument(arguments, "--expected-voters=%" PRId64, expected_voters(ocf));
-    argument(arguments, "--instances=%" PRId64, ocf_meta("clone_max", 0));
-    argument(arguments, "--state-dir=%s", dir);
-    argument(arguments, "--socket-group=%s",
-             ocf_text(ocf, REPLICA_SOCKET_GROUP));
-    argument(arguments, "--write-timeout=%" PRId64,
+    argv_add(argv, "%s", paths_supervise());
+    argv_add(argv, "--group=%s", ocf_text(ocf, REPLICA_GROUP));
+    argv_add(argv, "--mode=%s", ocf_text(ocf, REPLICA_MODE));
+    argv_add(argv, "--expected-voters=%" PRId64, expected_voters(ocf));
+    argv_add(argv, "--instances=%" PRId64, ocf_meta("clone_max", 0));
+    argv_add(argv, "--state-dir=%s", dir);
+    argv_add(argv, "--socket-group=%s", ocf_text(ocf, REPLICA_SOCKET_GROUP));
+    argv_add(argv, "--write-timeout=%" PRId64,
              ocf_number(ocf, REPLICA_WRITE_TIMEOUT));
-    argument(arguments, "--hang-timeout=%" PRId64,
+    argv_add(argv, "--hang-timeout=%" PRId64,
              ocf_number(ocf, REPLICA_HANG_TIMEOUT));
-    argument(arguments, "--max-memory=%" PRId64,
+    argv_add(argv, "--max-memory=%" PRId64,
              ocf_number(ocf, REPLICA_MAX_MEMORY));
-    argument(arguments, "--transfer-rate=%" PRId64,
+    argv_add(argv, "--transfer-rate=%" PRId64,
              ocf_number(ocf, REPLICA_TRANSFER_RATE));
-    argument(arguments, "--reads=%s", ocf_text(ocf, REPLICA_READS));
-    argument(arguments, "--fencing=%s", ocf_text(ocf, REPLICA_FENCING));
-    argument(arguments, "--lanes=%s", ocf_text(ocf, REPLICA_LANES));
-    argument(arguments, "--lane-port=%" PRId64,
+    argv_add(argv, "--reads=%s", ocf_text(ocf, REPLICA_READS));
+    argv_add(argv, "--fencing=%s", ocf_text(ocf, REPLICA_FENCING));
+    argv_add(argv, "--lanes=%s", ocf_text(ocf, REPLICA_LANES));
+    argv_add(argv, "--lane-port=%" PRId64,
              ocf_given(ocf, REPLICA_LANE_PORT)
                  ? ocf_number(ocf, REPLICA_LANE_PORT)
                  : 0);
-    argument(arguments, "--listen=%s", ocf_text(ocf, REPLICA_LISTEN));
-    argument(arguments, "--passwd-file=%s", ocf_text(ocf, REPLICA_PASSWD_FILE));
-    argument(arguments, "--tls-cert-file=%s",
-             ocf_text(ocf, REPLICA_TLS_CERT_FILE));
-    argument(arguments, "--tls-key-file=%s",
-             ocf_text(ocf, REPLICA_TLS_KEY_FILE));
-    argument(arguments, "--tls-ca-cert-file=%s",
+    argv_add(argv, "--listen=%s", ocf_text(ocf, REPLICA_LISTEN));
+    argv_add(argv, "--passwd-file=%s", ocf_text(ocf, REPLICA_PASSWD_FILE));
+    argv_add(argv, "--tls-cert-file=%s", ocf_text(ocf, REPLICA_TLS_CERT_FILE));
+    argv_add(argv, "--tls-key-file=%s", ocf_text(ocf, REPLICA_TLS_KEY_FILE));
+    argv_add(argv, "--tls-ca-cert-file=%s",
              ocf_text(ocf, REPLICA_TLS_CA_CERT_FILE));
-    argument(arguments, "--metrics=%s", ocf_text(ocf, REPLICA_METRICS));
-    argument(arguments, "--resource=%.255s", ocf_instance(ocf));
+    argv_add(argv, "--metrics=%s", ocf_text(ocf, REPLICA_METRICS));
+    argv_add(argv, "--resource=%.255s", ocf_instance(ocf));
 }
 
 /* --- tuning --- */
@@ -136,25 +119,6 @@ void arguments_tuning(const struct ocf *ocf, char verb[INSTANCE_VERB_MAX])
 
 /* --- what one was started with --- */
 
-/* The line that begins with so much of `text`, without its end; NULL: none. */
-static const char *find_line(const char *lines, const char *text, size_t len)
-{
-    while (lines != NULL && *lines != '\0') {
-        if (strncmp(lines, text, len) == 0)
-            return lines;
-        lines = strchr(lines, '\n');
-        lines += lines != NULL;
-    }
-    return NULL;
-}
-
-static bool is_line(const char *line, const char *text)
-{
-    size_t len = strcspn(line, "\n");
-
-    return strlen(text) == len && memcmp(line, text, len) == 0;
-}
-
 /* Whether a change of this argument (--NAME=VALUE) is the user's. */
 static bool counts(const struct ocf *ocf, const char *argument)
 {
@@ -167,24 +131,26 @@ static bool counts(const struct ocf *ocf, const char *argument)
 bool arguments_differ(const struct ocf *ocf, const char *lines,
                       char was[ARGUMENT_BYTES], char wanted[ARGUMENT_BYTES])
 {
-    struct arguments arguments;
+    struct argv argv = {0};
+    bool differ = false;
 
-    arguments_fill(ocf, &arguments);
-    for (size_t i = 1; i < arguments.count; i++) {
-        const char *text = arguments.text[i];
-        const char *line = find_line(lines, text, strcspn(text, "=") + 1);
-        if (line == NULL || is_line(line, text) || !counts(ocf, text))
-            continue;
-        snprintf(was, ARGUMENT_BYTES, "%.*s", (int)strcspn(line, "\n"), line);
-        snprintf(wanted, ARGUMENT_BYTES, "%s", text);
-        return true;
+    arguments_fill(ocf, &argv);
+    for (size_t i = 1; !differ && i < argv.count; i++) {
+        size_t len = strcspn(argv.words[i], "=") + 1;
+
+        snprintf(wanted, ARGUMENT_BYTES, "%s", argv.words[i]);
+        snprintf(was, ARGUMENT_BYTES, "%.*s", (int)len, wanted);
+        differ = instance_field(lines, was, was + len, ARGUMENT_BYTES - len) &&
+                 strcmp(was, wanted) != 0 && counts(ocf, wanted);
     }
-    return false;
+    argv_free(&argv);
+    return differ;
 }
 
 bool arguments_tuned(const char *lines, const char *verb)
 {
-    const char *line = find_line(lines, "tuned ", 6);
+    char tuned[ARGUMENT_BYTES];
 
-    return line != NULL && is_line(line + 6, verb);
+    return instance_field(lines, "tuned ", tuned, sizeof tuned) &&
+           strcmp(tuned, verb) == 0;
 }

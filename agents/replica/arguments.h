@@ -19,6 +19,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "agents/common/argv.h"
 #include "agents/common/instance.h"
 #include "agents/replica/replica_param.h"
 
@@ -28,17 +29,11 @@ enum {
     ARGUMENTS_BYTES = ARGUMENTS * ARGUMENT_BYTES + INSTANCE_VERB_MAX
 };
 
-struct arguments {
-    char text[ARGUMENTS][ARGUMENT_BYTES];
-    char *argv[ARGUMENTS + 1];
-    size_t count;
-};
-
 /* "" when it cannot be told. */
 void arguments_state_dir(const struct ocf *ocf, char dir[REPLICA_DIR_BYTES]);
 
-/* `argv` points into *arguments. */
-void arguments_fill(const struct ocf *ocf, struct arguments *arguments);
+/* Adds the command line of hotwarm-supervise. */
+void arguments_fill(const struct ocf *ocf, struct argv *argv);
 
 void arguments_tuning(const struct ocf *ocf, char verb[INSTANCE_VERB_MAX]);
 

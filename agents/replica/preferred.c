@@ -76,19 +76,6 @@ void preferred_warning(const struct ocf *ocf, char text[PREFERRED_BYTES])
         add(text + len, PREFERRED_BYTES - (size_t)len, nodes.list[i].name);
 }
 
-/* What the supervisor was last given to show; "": nothing. */
-static void find_shown(const char *lines, char text[PREFERRED_BYTES])
-{
-    static const char word[] = "\nwarned ";
-    const char *line = strstr(lines, word);
-
-    text[0] = '\0';
-    if (line == NULL)
-        return;
-    line += strlen(word);
-    snprintf(text, PREFERRED_BYTES, "%.*s", (int)strcspn(line, "\n"), line);
-}
-
 void preferred_tell(const struct ocf *ocf, const struct instance *instance,
                     const char *lines)
 {
@@ -96,7 +83,7 @@ void preferred_tell(const struct ocf *ocf, const struct instance *instance,
     char line[PREFERRED_BYTES + 8], answer[64];
 
     preferred_warning(ocf, text);
-    find_shown(lines, shown);
+    instance_field(lines, "warned ", shown, sizeof shown);
     if (strcmp(text, shown) == 0)
         return;
     if (text[0] != '\0')

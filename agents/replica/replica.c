@@ -190,12 +190,13 @@ static int await_answer(const struct ocf *ocf, const struct instance *instance)
 
 static int begin(const struct ocf *ocf, const struct instance *instance)
 {
-    struct arguments arguments;
+    struct argv argv = {0};
     int code;
 
     /* It ends when the daemon is ready, or has failed. */
-    arguments_fill(ocf, &arguments);
-    code = launch_run(ocf, arguments.argv);
+    arguments_fill(ocf, &argv);
+    code = launch_run(ocf, argv.words);
+    argv_free(&argv);
     if (code == OCF_SUCCESS)
         code = await_answer(ocf, instance);
     if (code == OCF_SUCCESS)
@@ -393,36 +394,18 @@ static bool why_not(const struct instance *instance, uint64_t deadline_ms,
 static int catch_up(const struct ocf *ocf, const struct instance *instance,
                     uint64_t until)
 {
-    char why[INSTANCE_WHY_MAX], lines[ARGUMENTS_BYTES];
-    struct ctl_status status;
-    bool done = false;
+    char voter[INSTANCE_WHY_MAX], lines[ARGUMENTS_BYTES];
     int code;
 
     if (!ask_started(instance, lines) || !is_outdated(ocf, lines) ||
         look(ocf, until) != OCF_SUCCESS)
         return OCF_SUCCESS;
     code = begin_anew(ocf, instance);
-    while (code == OCF_SUCCESS && !done && ocf_now_ms() < until &&
-           instance_look(instance, until, &status, why) == INSTANCE_RUNNING) {
-        done = is_set(&status, "voter");
-        ctl_status_free(&status);
-        if (!done)
-            poll(NULL, 0, PAUSE_MS);
-    }
+    while (code == OCF_SUCCESS && ocf_now_ms() < until &&
+           instance_value(instance, "voter", until, voter) &&
+           strcmp(voter, "1") != 0)
+        poll(NULL, 0, PAUSE_MS);
     return code;
-}
-
-static bool is_open(const struct instance *instance, uint64_t deadline_ms)
-{
-    char why[INSTANCE_WHY_MAX];
-    struct ctl_status status;
-    bool open;
-
-    if (instance_look(instance, deadline_ms, &status, why) != INSTANCE_RUNNING)
-        return false;
-    open = is_set(&status, "open");
-    ctl_status_free(&status);
-    return open;
 }
 
 /* The daemon knows at once what cannot become promoted and says so. */
@@ -430,6 +413,7 @@ static int replica_promote(struct ocf *ocf)
 {
     uint64_t deadline = ocf_deadline_ms(ocf), now = ocf_now_ms(), until;
     char why[INSTANCE_WHY_MAX], status_why[INSTANCE_WHY_MAX];
+    char open[INSTANCE_WHY_MAX];
     struct instance instance;
     int code;
 
@@ -437,7 +421,8 @@ static int replica_promote(struct ocf *ocf)
     until = deadline > now + 2 * WHY_MS ? deadline - WHY_MS
                                         : now + (deadline - now) / 2;
     /* What is ordered after this promotion need not be restarted. */
-    if (is_open(&instance, ocf_now_ms() + ASK_MS))
+    instance_value(&instance, "open", ocf_now_ms() + ASK_MS, open);
+    if (strcmp(open, "1") == 0)
         forgotten_role_abort_transition(ocf);
     code = catch_up(ocf, &instance, until);
     if (code != OCF_SUCCESS)

@@ -49,6 +49,10 @@ static const char *const read_kinds[] = {"linearizable", "local", NULL};
 static const char *const fencings[] = {"required", "none", NULL};
 static const char *const lane_kinds[] = {"auto", "off", NULL};
 
+#define PATH_TYPE                                                              \
+    .type = OCF_TYPE_STRING, .accepts = is_dir,                                \
+    .allowed = "an absolute path without \"..\", up to 255 bytes"
+
 const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_GROUP] =
         {.name = "replica_group",
@@ -216,9 +220,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
              "Default: clients can connect only to the Unix socket."},
     [REPLICA_PASSWD_FILE] =
         {.name = "passwd_file",
-         .type = OCF_TYPE_STRING,
-         .accepts = is_dir,
-         .allowed = "an absolute path without \"..\", up to 255 bytes",
+         PATH_TYPE,
          .shortdesc = "File with the password for TCP clients",
          .longdesc =
              "Needed with listen. The first line of the file is the password. "
@@ -228,9 +230,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
              "The replica reads it when it starts."},
     [REPLICA_TLS_CERT_FILE] =
         {.name = "tls_cert_file",
-         .type = OCF_TYPE_STRING,
-         .accepts = is_dir,
-         .allowed = "an absolute path without \"..\", up to 255 bytes",
+         PATH_TYPE,
          .shortdesc = "Certificate for TLS on the TCP port",
          .longdesc =
              "With this, clients of listen must use TLS. The file has the "
@@ -239,9 +239,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
              "connections, without a restart. Default: no TLS."},
     [REPLICA_TLS_KEY_FILE] =
         {.name = "tls_key_file",
-         .type = OCF_TYPE_STRING,
-         .accepts = is_dir,
-         .allowed = "an absolute path without \"..\", up to 255 bytes",
+         PATH_TYPE,
          .shortdesc = "Private key for TLS",
          .longdesc =
              "Needed with tls_cert_file: its key, in PEM format and without a "
@@ -249,9 +247,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
              "has to be able to read it."},
     [REPLICA_TLS_CA_CERT_FILE] =
         {.name = "tls_ca_cert_file",
-         .type = OCF_TYPE_STRING,
-         .accepts = is_dir,
-         .allowed = "an absolute path without \"..\", up to 255 bytes",
+         PATH_TYPE,
          .shortdesc = "Authorities for client certificates",
          .longdesc =
              "Each TCP client needs a certificate from one of the authorities "
@@ -271,10 +267,8 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
              "same. Default: nothing is served."},
     [REPLICA_STATE_DIR] =
         {.name = "state_dir",
-         .type = OCF_TYPE_STRING,
+         PATH_TYPE,
          .flags = OCF_UNIQUE,
-         .accepts = is_dir,
-         .allowed = "an absolute path without \"..\", up to 255 bytes",
          .shortdesc = "Directory for the replica's data",
          .longdesc = "The directory must be on a local file system, and only "
                      "this replica may use it. Default: /var/lib/hotwarm/ plus "

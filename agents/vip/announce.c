@@ -1,31 +1,23 @@
 #include "agents/vip/announce.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <netinet/in.h>
 #include <poll.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "agents/common/runfile.h"
 #include "agents/vip/neighbour.h"
 #include "lib/ocf.h"
 
 static bool is_router(const struct iface *iface)
 {
-    char path[64], value = '0';
-    int fd;
+    char value[2];
 
-    snprintf(path, sizeof path, "/proc/sys/net/ipv6/conf/%s/forwarding",
-             iface->name);
-    fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0)
-        return false;
-    if (read(fd, &value, 1) != 1)
-        value = '0';
-    close(fd);
-    return value != '0';
+    runfile_head(value, sizeof value, "/proc/sys/net/ipv6/conf/%s/forwarding",
+                 iface->name);
+    return *value != '\0' && *value != '0';
 }
 
 static int say(int fd, const struct iface *iface, const struct ip *ip,
