@@ -7,16 +7,7 @@
 
 #include "agents/common/names.h"
 
-/* The next word at *rest; NULL when there is none. Cuts the text. */
-static char *next_word(char **rest)
-{
-    char *word;
-
-    do
-        word = strsep(rest, " ,\t\n");
-    while (word != NULL && *word == '\0');
-    return word;
-}
+#define SEPARATORS " ,\t\n"
 
 /* A decimal number up to `max`, and nothing else. */
 static bool number(const char *text, unsigned max, unsigned *value)
@@ -109,7 +100,7 @@ bool backends_parse(const char *text, struct backends *backends)
     bool good = copy != NULL;
 
     backends->count = 0;
-    while (good && (word = next_word(&rest)) != NULL)
+    while (good && (word = strtok_r(rest, SEPARATORS, &rest)) != NULL)
         good = add(backends, word);
     free(copy);
     return good && backends->count > 0;
@@ -135,7 +126,7 @@ bool backends_weigh(struct backends *backends, const char *text)
     struct backend *backend;
     unsigned weight;
 
-    while (good && (word = next_word(&rest)) != NULL) {
+    while (good && (word = strtok_r(rest, SEPARATORS, &rest)) != NULL) {
         good = split_weight(word, &weight);
         if (!good || backends == NULL)
             continue;
@@ -161,7 +152,8 @@ bool backends_find_weight(const char *text,
     bool found = false;
     unsigned weight;
 
-    while (copy != NULL && !found && (word = next_word(&rest)) != NULL) {
+    while (copy != NULL && !found &&
+           (word = strtok_r(rest, SEPARATORS, &rest)) != NULL) {
         found = split_weight(word, &weight) && is(context, word);
         if (found)
             snprintf(name, BACKENDS_NAME_BYTES, "%s", word);

@@ -75,21 +75,33 @@ bool instance_locked(const struct instance *instance)
 
 /* --- asking --- */
 
-/* One question. RUNNING: *reply is to be freed. */
+static bool take_answer(const struct redisReply *reply,
+                        struct ctl_status *status)
+{
+    if (status == NULL)
+        return reply->type == REDIS_REPLY_STATUS &&
+               strcmp(reply->str, "OK") == 0;
+    return reply->type == REDIS_REPLY_STRING &&
+           ctl_status_parse(status, reply->str, (size_t)reply->len) == 0;
+}
+
+/* One question. Its answer goes to *status; if that is NULL, it must be +OK. */
 static enum instance_state ask(const struct instance *instance,
                                const char *verb, uint64_t deadline_ms,
-                               struct redisReply **reply,
+                               struct ctl_status *status,
                                char why[INSTANCE_WHY_MAX])
 {
     char text[INSTANCE_VERB_MAX], *rest = text;
     const char *words[INSTANCE_VERB_MAX / 2] = {"HOTWARM"};
     uint64_t began = ocf_now_ms();
+    enum instance_state state = INSTANCE_BROKEN;
+    struct redisReply *reply;
     size_t count = 1;
 
     snprintf(text, sizeof text, "%s", verb);
     while ((words[count] = strsep(&rest, " ")) != NULL)
         count++;
-    int result = ctl_ask(instance->control, deadline_ms, count, words, reply);
+    int result = ctl_ask(instance->control, deadline_ms, count, words, &reply);
 
     switch (result) {
     case 0:
@@ -117,34 +129,14 @@ static enum instance_state ask(const struct instance *instance,
                  instance->control, result_text(result));
         return INSTANCE_BROKEN;
     }
-    if ((*reply)->type == REDIS_REPLY_ERROR) {
-        const char *error = (*reply)->str;
+    if (reply->type == REDIS_REPLY_ERROR)
         snprintf(why, INSTANCE_WHY_MAX, "%s",
-                 strncmp(error, "ERR ", 4) == 0 ? error + 4 : error);
-        freeReplyObject(*reply);
-        *reply = NULL;
-        return INSTANCE_BROKEN;
-    }
-    return INSTANCE_RUNNING;
-}
-
-static enum instance_state ask_status(const struct instance *instance,
-                                      uint64_t deadline_ms,
-                                      struct ctl_status *status,
-                                      char why[INSTANCE_WHY_MAX])
-{
-    struct redisReply *reply = NULL;
-    enum instance_state state =
-        ask(instance, "STATUS", deadline_ms, &reply, why);
-
-    if (state != INSTANCE_RUNNING)
-        return state;
-    if (reply->type != REDIS_REPLY_STRING ||
-        ctl_status_parse(status, reply->str, (size_t)reply->len) != 0) {
+                 reply->str + (strncmp(reply->str, "ERR ", 4) == 0 ? 4 : 0));
+    else if (take_answer(reply, status))
+        state = INSTANCE_RUNNING;
+    else
         snprintf(why, INSTANCE_WHY_MAX,
-                 "hotwarmd's answer to HOTWARM STATUS is malformed");
-        state = INSTANCE_BROKEN;
-    }
+                 "hotwarmd's answer to HOTWARM %s is malformed", verb);
     freeReplyObject(reply);
     return state;
 }
@@ -158,7 +150,7 @@ enum instance_state instance_look(const struct instance *instance,
 
     for (;;) {
         enum instance_state state =
-            ask_status(instance, deadline_ms, status, why);
+            ask(instance, "STATUS", deadline_ms, status, why);
         if (state != INSTANCE_STOPPED)
             return state;
         if (!instance_locked(instance))
@@ -192,18 +184,7 @@ enum instance_state instance_tell(const struct instance *instance,
                                   const char *verb, uint64_t deadline_ms,
                                   char why[INSTANCE_WHY_MAX])
 {
-    struct redisReply *reply = NULL;
-    enum instance_state state = ask(instance, verb, deadline_ms, &reply, why);
-
-    if (state != INSTANCE_RUNNING)
-        return state;
-    if (reply->type != REDIS_REPLY_STATUS || strcmp(reply->str, "OK") != 0) {
-        snprintf(why, INSTANCE_WHY_MAX,
-                 "hotwarmd's answer to HOTWARM %s is malformed", verb);
-        state = INSTANCE_BROKEN;
-    }
-    freeReplyObject(reply);
-    return state;
+    return ask(instance, verb, deadline_ms, NULL, why);
 }
 
 /* --- the supervisor --- */

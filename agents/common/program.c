@@ -301,8 +301,7 @@ static bool differs(const struct ocf *ocf, const struct program *program)
     told = instance_ask_supervisor(&instance, "started\n", ocf_deadline_ms(ocf),
                                    text, size) ||
            strlen(text) == size - 1;
-    other = told && (strlen(text) != wanted.len ||
-                     memcmp(text, wanted.data, wanted.len) != 0);
+    other = told && strcmp(text, buf_text(&wanted)) != 0;
     free(text);
     buf_free(&wanted);
     return other;

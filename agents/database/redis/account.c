@@ -38,22 +38,18 @@ static bool cluster_password(char password[REDIS_PASSWORD_BYTES])
     return password[0] != '\0';
 }
 
-static bool node_password(const struct smallfile_dir *run_dir,
-                          char password[REDIS_PASSWORD_BYTES])
-{
-    smallfile_read(run_dir, REDIS_FILE_PASSWORD, password,
-                   REDIS_PASSWORD_BYTES);
-    return password[0] != '\0' ||
-           (random_password(password) &&
-            smallfile_write(run_dir, REDIS_FILE_PASSWORD, password) == 0);
-}
-
 void redis_account_agent_login(const struct smallfile_dir *run_dir,
                                struct redis_login *agent)
 {
-    bool found = cluster_password(agent->password) ||
-                 node_password(run_dir, agent->password);
+    char *password = agent->password;
+    bool found;
 
+    if (!cluster_password(password))
+        smallfile_read(run_dir, REDIS_FILE_PASSWORD, password,
+                       REDIS_PASSWORD_BYTES);
+    found = password[0] != '\0' ||
+            (random_password(password) &&
+             smallfile_write(run_dir, REDIS_FILE_PASSWORD, password) == 0);
     snprintf(agent->user, sizeof agent->user, "%s",
              found ? "hotwarm-agent" : "");
 }

@@ -116,30 +116,19 @@ bool redis_conn_auth(struct redis_conn *conn, const struct redis_login *login)
            strstr(conn->error, "without any password configured") != NULL;
 }
 
-static struct redis_conn *conn_new(struct ctl *ctl, struct redis_tls *tls,
-                                   struct redis_limits limits)
-{
-    struct redis_conn *conn = mem_calloc(1, sizeof *conn);
-
-    conn->ctl = ctl;
-    conn->tls = tls;
-    conn->limits = limits;
-    return conn;
-}
-
 struct redis_conn *redis_conn_open_unix(const char *socket, uid_t uid,
                                         struct redis_limits limits,
                                         char why[REDIS_WHY_BYTES])
 {
-    struct ctl *ctl = NULL;
+    struct redis_conn conn = {.limits = limits};
     struct as_user user;
     int rc = as_user_begin(&user, uid, AS_USER_GROUP);
 
     if (rc == 0)
-        rc = ctl_open(&ctl, socket, command_deadline_ms(limits));
+        rc = ctl_open(&conn.ctl, socket, command_deadline_ms(limits));
     as_user_end(&user);
     if (rc == 0)
-        return conn_new(ctl, NULL, limits);
+        return mem_copy(&conn, sizeof conn);
     snprintf(why, REDIS_WHY_BYTES, "%.120s: %s", socket, result_text(rc));
     return NULL;
 }
@@ -149,23 +138,20 @@ struct redis_conn *redis_conn_open_tcp(const char *host, const char *port,
                                        struct redis_limits limits,
                                        char why[REDIS_WHY_BYTES])
 {
-    struct redis_tls *tls = NULL;
-    struct ctl *ctl;
-    int rc = ctl_open_tcp(&ctl, host, port, command_deadline_ms(limits));
+    struct redis_conn conn = {.limits = limits};
+    int rc = ctl_open_tcp(&conn.ctl, host, port, command_deadline_ms(limits));
 
     if (rc != 0) {
         snprintf(why, REDIS_WHY_BYTES, "%.120s port %s: %s", host, port,
                  result_text(rc));
         return NULL;
     }
-    if (files != NULL) {
-        tls = redis_tls_open(ctl, files, why);
-        if (tls == NULL) {
-            ctl_close(ctl);
-            return NULL;
-        }
-    }
-    return conn_new(ctl, tls, limits);
+    if (files != NULL)
+        conn.tls = redis_tls_open(conn.ctl, files, why);
+    if (files == NULL || conn.tls != NULL)
+        return mem_copy(&conn, sizeof conn);
+    ctl_close(conn.ctl);
+    return NULL;
 }
 
 void redis_conn_close(struct redis_conn *conn)

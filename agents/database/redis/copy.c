@@ -68,16 +68,6 @@ static int prepare_donor(struct copy *copy)
                : donor_failed(copy, copy->remote->error);
 }
 
-/* Unless the donor is isolated, the local server must not reconnect: a primary disconnects
- * non-members on purpose (sync.c). A wrong password prevents it. */
-static void prevent_reconnect(struct redis_session *redis, bool *done)
-{
-    if (*done || (!redis->info.syncing && !redis->info.link_up))
-        return;
-    *done = REDIS_COMMAND(redis->conn, "CONFIG", "SET", "masterauth",
-                          "connects once");
-}
-
 /* Waits until the local server has reached the donor's current offset, or EINPROGRESS. */
 static int catch_up(struct copy *copy)
 {
@@ -103,7 +93,11 @@ static int catch_up(struct copy *copy)
                        : donor_failed(
                              copy,
                              "the local server has not connected: see its log");
-        prevent_reconnect(redis, &done);
+        /* Unless the donor is isolated, the local server must not reconnect: a primary
+         * disconnects non-members on purpose (sync.c). A wrong password prevents it. */
+        if (!done && (info->syncing || info->link_up))
+            done = REDIS_COMMAND(redis->conn, "CONFIG", "SET", "masterauth",
+                                 "connects once");
         poll(NULL, 0, info->syncing ? LONG_PAUSE_MS : PAUSE_MS);
         /* The donor's replication ID may have changed since the last INFO. */
         if (!same && !info->loading && !redis_conn_info(copy->remote, other))

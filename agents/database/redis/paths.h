@@ -14,7 +14,7 @@
  *
  *   In the resource's run-time directory (program_dir), so at most until a reboot:
  *   password             account   that of hotwarm-agent, if Corosync has no key; always
- *   renames              start     the commands' names, as redis.conf may change; renewed by a start
+ *   renames              start     the running server's rename-command lines; renewed by a start
  *   loading              start     empty; until the server has loaded its data
  *   stale-data           old_data  the server's run_id; while replica-serve-stale-data is overridden
  *   resync               resync    what the last monitor saw of a copy; until the standby is healthy

@@ -153,7 +153,7 @@ static const char *size_text(uint64_t bytes, char text[SIZE_BYTES])
 /* --- causes: each sets `cause` if it fits --- */
 
 #define CAUSE(inquiry, ...)                                                    \
-    (snprintf((inquiry)->cause, sizeof(inquiry)->cause, __VA_ARGS__) > 0)
+    (snprintf((inquiry)->cause, COPY_ATTEMPTS_CAUSE_BYTES, __VA_ARGS__) > 0)
 
 static bool cannot_save(struct inquiry *inquiry)
 {

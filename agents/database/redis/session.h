@@ -63,8 +63,9 @@ bool redis_session_try_connect(struct redis_session *redis,
 /* The same, but retries until progress_ms while the server is BUSY or at maxclients. */
 int redis_session_connect(struct redis_session *redis);
 
-/* Sets this back to no, if this or a killed action has changed it. Needs a connection. */
 #define REDIS_SERVE_STALE "replica-serve-stale-data"
+
+/* Sets that back to no, if this or a killed action has changed it. Needs a connection. */
 int redis_session_restore_stale_data(struct redis_session *redis);
 
 /* Reads the record, which the caller frees. Returns NULL after database_trouble. */

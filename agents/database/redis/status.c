@@ -2,8 +2,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "agents/database/redis/observe.h"
 #include "agents/database/support/disk.h"

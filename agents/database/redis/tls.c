@@ -8,10 +8,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
-#include <sys/param.h>
 
 #include "agents/common/as_user.h"
 #include "agents/common/library.h"
