@@ -46,23 +46,15 @@ static void save(const struct attempts *attempts, enum stage stage)
     smallfile_write(&attempts->dir, FILE_NAME, line);
 }
 
-static void count(const struct ocf *ocf, struct attempts *attempts,
-                  const char *cause)
-{
-    attempts->failed++;
-    snprintf(attempts->cause, sizeof attempts->cause, "%s", cause);
-    ocf_log(ocf, LOG_WARNING, "the copy failed, and starts again: %s", cause);
-}
-
 void copy_attempts_begin(const struct ocf *ocf)
 {
     struct attempts attempts;
 
+    if (load(ocf, &attempts) && attempts.stage != BETWEEN)
+        copy_attempts_fail(ocf, attempts.stage != RUNNING
+                                    ? COPY_ATTEMPTS_OUTRUN
+                                    : "it was interrupted");
     load(ocf, &attempts);
-    if (attempts.stage != BETWEEN)
-        count(ocf, &attempts,
-              attempts.stage != RUNNING ? COPY_ATTEMPTS_OUTRUN
-                                        : "it was interrupted");
     save(&attempts, RUNNING);
 }
 
@@ -71,7 +63,9 @@ void copy_attempts_fail(const struct ocf *ocf, const char *cause)
     struct attempts attempts;
 
     load(ocf, &attempts);
-    count(ocf, &attempts, cause);
+    attempts.failed++;
+    snprintf(attempts.cause, sizeof attempts.cause, "%s", cause);
+    ocf_log(ocf, LOG_WARNING, "the copy failed, and starts again: %s", cause);
     save(&attempts, BETWEEN);
 }
 

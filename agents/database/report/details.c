@@ -188,7 +188,7 @@ void details_publish(struct details *details, const struct failover *failover,
         budget_soon_ms(details->ocf, BUDGET_PUBLISH, DETAILS_WAIT_MS);
     /* A query that stalls can stay in the server, so a failed attempt counts too. */
     if (details->settings != NULL &&
-        (settings.running.count == 0 || write_settings(store, details)))
+        (settings.running == NULL || write_settings(store, details)))
         settings_ms = now_ms;
     buf_printf(&details->text, "server %d\nsettings_at %" PRIu64 "\n",
                details->server, settings_ms);

@@ -25,29 +25,25 @@ void inventory_set(char value[INVENTORY_VALUE_BYTES], const char *text)
     snprintf(value, INVENTORY_VALUE_BYTES, "%s", text);
 }
 
-static void append(char value[INVENTORY_VALUE_BYTES], const char *separator,
-                   const char *text)
-{
-    size_t len = strlen(value);
-
-    snprintf(value + len, INVENTORY_VALUE_BYTES - len, "%s%s",
-             len > 0 ? separator : "", text);
-}
-
 void inventory_add_override(struct inventory *inventory, const char *setting)
 {
-    append(inventory->overrides, ", ", setting);
+    size_t len = strlen(inventory->overrides);
+
+    snprintf(inventory->overrides + len, INVENTORY_VALUE_BYTES - len, "%s%s",
+             len > 0 ? ", " : "", setting);
 }
 
 void inventory_warn(struct inventory *inventory, const char *format, ...)
 {
-    char text[INVENTORY_VALUE_BYTES];
+    size_t len = strlen(inventory->warnings);
     va_list list;
 
+    if (len > 0 && len + 1 < INVENTORY_VALUE_BYTES)
+        inventory->warnings[len++] = ' ';
     va_start(list, format);
-    vsnprintf(text, sizeof text, format, list);
+    vsnprintf(inventory->warnings + len, INVENTORY_VALUE_BYTES - len, format,
+              list);
     va_end(list);
-    append(inventory->warnings, " ", text);
 }
 
 void inventory_parse(const char *text, struct inventory *inventory)
@@ -78,11 +74,8 @@ void inventory_print(const struct inventory *inventory,
         const char *value = (const char *)inventory + fields[i].offset;
 
         text = stpcpy(text, fields[i].name);
-        for (; *value != '\0'; value++, text++) {
-            *text = *value;
-            if (*text == '\n')
-                *text = ' ';
-        }
+        for (; *value != '\0'; value++)
+            *text++ = (char)(*value == '\n' ? ' ' : *value);
         text = stpcpy(text, "\n");
     }
 }

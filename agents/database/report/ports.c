@@ -13,13 +13,13 @@
 
 #define CANNOT_CONNECT "cannot connect to "
 
-enum { MEMBERSHIP_MS = 1000, KEY_BYTES = 64 };
+enum { MEMBERSHIP_MS = 1000, COMMAND_BYTES = 96 };
 
 /* False if there is no time for this, or the group has already failed in this action. */
 static bool prepare(struct action *action, struct record *record,
                     unsigned *port)
 {
-    return action->kind->port != NULL && action->store.ctl != NULL &&
+    return action->store.ctl != NULL &&
            !budget_is_spent(&action->database, BUDGET_WAIT) &&
            (*port = action->kind->port(action->failover.driver_context)) != 0 &&
            record_store_group.read(&action->store, record) == 0;
@@ -48,13 +48,12 @@ static enum failover_port answer_of(const struct knock *knocks, size_t count)
 
 static bool ask_membership(struct launch *launch, unsigned id)
 {
-    char key[KEY_BYTES];
+    char command[COMMAND_BYTES];
+    const char *const argv[] = {"/bin/sh", "-c", command, NULL};
 
-    snprintf(key, sizeof key, "runtime.members.%u.status", id);
-    return launch_start(launch, (char *const *)(const char *const[]){
-                                    "/bin/sh", "-c",
-                                    "exec corosync-cmapctl -g \"$1\" >&2", "sh",
-                                    key, NULL}) == 0;
+    snprintf(command, sizeof command,
+             "exec corosync-cmapctl -g runtime.members.%u.status >&2", id);
+    return launch_start(launch, (char *const *)argv) == 0;
 }
 
 /* True also if Corosync is slow to answer. */
@@ -99,10 +98,9 @@ static enum failover_port try_offline(struct action *action, const char *node,
 enum failover_port ports_try(void *context, const char *node)
 {
     struct action *action = context;
-    struct knock knock = {.port = 0};
+    struct knock knock = {
+        .port = action->kind->port(action->failover.driver_context)};
 
-    if (action->kind->port != NULL)
-        knock.port = action->kind->port(action->failover.driver_context);
     if (knock.port == 0)
         return FAILOVER_PORT_SILENT;
     if (!is_peer(action, node))

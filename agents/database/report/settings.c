@@ -1,6 +1,5 @@
 #include "agents/database/report/settings.h"
 
-#include <crypt.h>
 #include <ctype.h>
 #include <fnmatch.h>
 #include <inttypes.h>
@@ -25,6 +24,7 @@ enum {
 static const char started_file[] = "settings.started";
 
 struct setting {
+    struct setting *next;
     char name[NAME_BYTES];
     char *value;   /* the last one */
     uint64_t hash; /* of all its values */
@@ -42,21 +42,16 @@ bool settings_match(const char *const *patterns, const char *name)
 
 static bool is_name(const char *name)
 {
-    size_t len = 0;
-
-    while (isalnum((unsigned char)name[len]) ||
-           (name[len] != '\0' && strchr("_-.", name[len]) != NULL))
-        len++;
-    return len > 0 && len < NAME_BYTES && name[len] == '\0';
+    return name[0] != '\0' && strlen(name) < NAME_BYTES &&
+           fnmatch("*[![:alnum:]_.-]*", name, 0) == FNM_NOMATCH;
 }
 
-static struct setting *find(const struct settings_list *list, const char *name)
+/* The link to that setting, or else the NULL at the end of the list. */
+static struct setting **find(struct setting **list, const char *name)
 {
-    for (size_t i = 0; i < list->count; i++) {
-        if (strcmp(list->items[i].name, name) == 0)
-            return &list->items[i];
-    }
-    return NULL;
+    while (*list != NULL && strcmp((*list)->name, name) != 0)
+        list = &(*list)->next;
+    return list;
 }
 
 static void forget_value(struct setting *setting)
@@ -66,19 +61,17 @@ static void forget_value(struct setting *setting)
     free(setting->value);
 }
 
-static void put(struct settings_list *list, const char *name, const char *value,
+static void put(struct setting **list, const char *name, const char *value,
                 bool plain)
 {
-    struct setting *setting = find(list, name);
+    struct setting **link = find(list, name), *setting = *link;
     size_t size = strlen(value) + 1;
 
     if (!is_name(name))
         return;
     if (setting == NULL) {
-        list->items =
-            mem_realloc(list->items, list->count + 1, sizeof *list->items);
-        setting = &list->items[list->count++];
-        *setting = (struct setting){.hash = UINT64_C(0xcbf29ce484222325)};
+        setting = *link = mem_calloc(1, sizeof *setting);
+        setting->hash = UINT64_C(0xcbf29ce484222325);
         snprintf(setting->name, sizeof setting->name, "%s", name);
     }
     forget_value(setting);
@@ -115,12 +108,14 @@ void settings_add_invalid(struct settings *settings, const char *where)
 
 void settings_free(struct settings *settings)
 {
-    struct settings_list *lists[] = {&settings->running, &settings->configured};
+    struct setting *lists[] = {settings->running, settings->configured};
 
-    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
-        for (size_t at = 0; at < lists[i]->count; at++)
-            forget_value(&lists[i]->items[at]);
-        free(lists[i]->items);
+    for (size_t i = 0; i < 2; i++) {
+        for (struct setting *at = lists[i], *next; at != NULL; at = next) {
+            next = at->next;
+            forget_value(at);
+            free(at);
+        }
     }
     buf_free(&settings->remarks);
 }
@@ -166,10 +161,9 @@ static bool may_show(const struct setting *setting)
         "*token", "*salt",     "*[._-]key", "*[._-]pin",   NULL};
     double number;
 
-    for (const char *at = setting->value; *at != '\0'; at++) {
-        if (iscntrl((unsigned char)*at) || at - setting->value >= SHOWN_MAX)
-            return false;
-    }
+    if (strlen(setting->value) > SHOWN_MAX ||
+        fnmatch("*[[:cntrl:]]*", setting->value, 0) != FNM_NOMATCH)
+        return false;
     return setting->value[0] == '\0' ||
            (!settings_match(secrets, setting->name) &&
             (setting->plain || read_number(setting->value, &number)));
@@ -179,21 +173,16 @@ static bool may_show(const struct setting *setting)
 static void print_hidden(const struct setting *setting, const char *key,
                          struct buf *text)
 {
-    struct crypt_data *data = mem_calloc(1, sizeof *data);
-    char phrase[KEY_BYTES + NAME_BYTES + 24];
-    const char *hash = NULL;
+    char phrase[KEY_BYTES + NAME_BYTES + 24], digest[9] = "";
 
     snprintf(phrase, sizeof phrase, "%s %s %" PRIx64, key, setting->name,
              setting->hash);
     if (key[0] != '\0')
-        hash = crypt_r(phrase, "$6$rounds=1000$hotwarm.setting$", data);
-    if (hash != NULL && hash[0] == '$')
-        buf_printf(text, "(hidden:%.8s)", strrchr(hash, '$') + 1);
-    else
-        buf_printf(text, "(hidden)");
+        cluster_secret_hash(phrase, "$6$rounds=1000$hotwarm.setting$", digest,
+                            sizeof digest);
+    buf_printf(text, "setting %s (hidden%s%s)\n", setting->name,
+               digest[0] != '\0' ? ":" : "", digest);
     explicit_bzero(phrase, sizeof phrase);
-    explicit_bzero(data, sizeof *data);
-    free(data);
 }
 
 /* --- changes of the files --- */
@@ -203,9 +192,9 @@ static void find_pending(struct settings *settings, const char *started)
 {
     char line[NAME_BYTES + 24];
 
-    for (size_t i = 0; i < settings->configured.count; i++) {
-        const struct setting *now = &settings->configured.items[i];
-        const struct setting *running = find(&settings->running, now->name);
+    for (const struct setting *now = settings->configured; now != NULL;
+         now = now->next) {
+        const struct setting *running = *find(&settings->running, now->name);
 
         snprintf(line, sizeof line, "\n%s %" PRIx64 "\n", now->name, now->hash);
         if (strstr(started, line) == NULL &&
@@ -216,7 +205,7 @@ static void find_pending(struct settings *settings, const char *started)
          at = strchr(at + 1, '\n')) {
         snprintf(line, sizeof line, "%.*s", (int)strcspn(at + 1, " \n"),
                  at + 1);
-        if (find(&settings->configured, line) == NULL)
+        if (*find(&settings->configured, line) == NULL)
             settings_add_pending(settings, line);
     }
 }
@@ -234,12 +223,10 @@ static void compare_files(struct settings *settings, const struct ocf *ocf,
         find_pending(settings, started);
     } else {
         buf_printf(&text, "%d\n", server);
-        for (size_t i = 0; i < settings->configured.count; i++)
-            buf_printf(&text, "%s %" PRIx64 "\n",
-                       settings->configured.items[i].name,
-                       settings->configured.items[i].hash);
-        buf_u8(&text, 0);
-        smallfile_write(&dir, started_file, (const char *)text.data);
+        for (const struct setting *at = settings->configured; at != NULL;
+             at = at->next)
+            buf_printf(&text, "%s %" PRIx64 "\n", at->name, at->hash);
+        smallfile_write(&dir, started_file, buf_text(&text));
     }
     buf_free(&text);
     free(started);
@@ -251,18 +238,15 @@ void settings_print(struct settings *settings, const struct ocf *ocf,
     char key[KEY_BYTES];
 
     cluster_secret(key, sizeof key);
-    for (size_t i = 0; i < settings->running.count; i++) {
-        const struct setting *setting = &settings->running.items[i];
-
-        buf_printf(text, "setting %s %s", setting->name,
-                   may_show(setting) ? setting->value : "");
-        if (!may_show(setting))
-            print_hidden(setting, key, text);
-        buf_u8(text, '\n');
+    for (const struct setting *at = settings->running; at != NULL;
+         at = at->next) {
+        if (may_show(at))
+            buf_printf(text, "setting %s %s\n", at->name, at->value);
+        else
+            print_hidden(at, key, text);
     }
     explicit_bzero(key, sizeof key);
     if (settings->has_files)
         compare_files(settings, ocf, server);
-    if (settings->remarks.len > 0)
-        buf_bytes(text, settings->remarks.data, settings->remarks.len);
+    buf_bytes(text, settings->remarks.data, settings->remarks.len);
 }

@@ -27,13 +27,8 @@
 #include "lib/buf.h"
 #include "lib/ocf.h"
 
-struct settings_list {
-    struct setting *items;
-    size_t count;
-};
-
 struct settings {
-    struct settings_list running, configured;
+    struct setting *running, *configured; /* lists, in the order of addition */
     bool has_files; /* set by the driver: `configured` is complete */
     struct buf remarks;
 };

@@ -33,9 +33,7 @@ bool budget_is_spent(const struct database *database, enum budget budget)
 
 uint64_t budget_soon_ms(const struct ocf *ocf, enum budget budget, uint64_t ms)
 {
-    uint64_t soon = ocf_now_ms() + ms, end = budget_action_ms(ocf, budget);
-
-    return soon < end ? soon : end;
+    return earlier(ocf_now_ms() + ms, budget_action_ms(ocf, budget));
 }
 
 uint64_t budget_within_ms(const struct database *database, enum budget budget,

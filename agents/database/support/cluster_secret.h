@@ -14,4 +14,8 @@
  * or is none. */
 bool cluster_secret(char *text, size_t size);
 
+/* The last field of crypt(3), cut to fit. False, and "": it failed, or `phrase` is empty. */
+bool cluster_secret_hash(const char *phrase, const char *salt, char *text,
+                         size_t size);
+
 #endif

@@ -10,28 +10,33 @@
 enum { PAUSE_MS = 50 };
 
 static bool has_failed(const struct database *database,
-                       const struct copy_job *job)
+                       const struct copy_job *job, char *cause)
 {
-    char cause[DRIVER_TROUBLE_BYTES];
-
-    if (!smallfile_read_line(&job->dir, "failed", cause, sizeof cause))
+    if (!smallfile_read_line(&job->dir, "failed", cause, DRIVER_TROUBLE_BYTES))
         return false;
     database_trouble(database, "the last copy failed: %s", cause);
     return true;
 }
 
-static int start(const struct database *database, const struct copy_job *job)
+/* Starts the script unless it is at work. 0: the copy has arrived. */
+static int receive(const struct database *database, const struct copy_job *job)
 {
+    /* Asked first, because the script may finish while its files are read. */
+    bool running = job->is_running(job->context);
     uint64_t until_ms = budget_within_ms(database, BUDGET_QUICK, job->wait_ms);
     char cause[DRIVER_TROUBLE_BYTES];
 
-    if (smallfile_read_line(&job->dir, "failed", cause, sizeof cause))
+    if (smallfile_exists(&job->dir, "done"))
+        return 0;
+    if (has_failed(database, job, cause))
         copy_attempts_fail(database->ocf, cause);
+    else if (running)
+        return EINPROGRESS;
     copy_attempts_begin(database->ocf);
     if (job->start(job->context) != 0)
         return 1;
     while (!smallfile_exists(&job->dir, "done")) {
-        if (ocf_now_ms() >= until_ms || has_failed(database, job))
+        if (ocf_now_ms() >= until_ms || has_failed(database, job, cause))
             return EINPROGRESS;
         poll(NULL, 0, PAUSE_MS);
     }
@@ -41,13 +46,8 @@ static int start(const struct database *database, const struct copy_job *job)
 int copy_job_advance(const struct database *database,
                      const struct copy_job *job)
 {
-    /* Asked first, because the script may finish while its files are read. */
-    bool running = job->is_running(job->context);
-    int rc = 0;
+    int rc = receive(database, job);
 
-    if (!smallfile_exists(&job->dir, "done"))
-        rc = has_failed(database, job) || !running ? start(database, job)
-                                                   : EINPROGRESS;
     if (rc != 0)
         return rc;
     ocf_log(database->ocf, LOG_NOTICE,

@@ -1,23 +1,15 @@
 #include "agents/database/support/disk.h"
 
-#include <dirent.h>
-#include <fcntl.h>
+#include <fts.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
-#include <unistd.h>
 
 #include "agents/common/as_user.h"
 
 enum { MEASURE_MS = 2000, DEPTH = 16, BLOCK_BYTES = 512 };
-
-struct walk {
-    dev_t device;
-    uint64_t until_ms;
-};
 
 bool disk_lacks(const char *directory, uint64_t bytes)
 {
@@ -27,41 +19,10 @@ bool disk_lacks(const char *directory, uint64_t bytes)
            (uint64_t)disk.f_bavail * disk.f_frsize < bytes;
 }
 
-static int is_entry(const struct dirent *entry)
+/* Only the top level needs an order, in which numbered files are adjacent. */
+static int by_name(const FTSENT **a, const FTSENT **b)
 {
-    return strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0;
-}
-
-/* NOLINTNEXTLINE(misc-no-recursion): at most DEPTH levels */
-static uint64_t measure(const struct walk *walk, int parent, const char *name,
-                        unsigned depth)
-{
-    const struct dirent *entry;
-    struct stat info;
-    uint64_t bytes;
-    DIR *directory;
-    int fd;
-
-    if (fstatat(parent, name, &info, AT_SYMLINK_NOFOLLOW) != 0 ||
-        info.st_dev != walk->device)
-        return 0;
-    bytes = (uint64_t)info.st_blocks * BLOCK_BYTES;
-    if (!S_ISDIR(info.st_mode) || depth == DEPTH)
-        return bytes;
-    fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-    directory = fd >= 0 ? fdopendir(fd) : NULL;
-    if (directory == NULL) {
-        if (fd >= 0)
-            close(fd);
-        return bytes;
-    }
-    while (ocf_now_ms() < walk->until_ms &&
-           (entry = readdir(directory)) != NULL) {
-        if (is_entry(entry))
-            bytes += measure(walk, fd, entry->d_name, depth + 1);
-    }
-    closedir(directory);
-    return bytes;
+    return (*a)->fts_level == 1 ? strcmp((*a)->fts_name, (*b)->fts_name) : 0;
 }
 
 /* A name such as binlog.000012 becomes "binlog.*". */
@@ -77,45 +38,55 @@ static void name_use(const char *name, struct disk_use *use)
         snprintf(use->what, sizeof use->what, "%.100s takes", name);
 }
 
-static void find_largest(int fd, const char *prefix, const struct walk *walk,
+static void find_largest(FTS *walk, dev_t device, const char *prefix,
                          struct disk_use *largest)
 {
+    const uint64_t until_ms = ocf_now_ms() + MEASURE_MS;
     struct disk_use sum = {0}, one = {0};
-    struct dirent **entries = NULL;
-    int count = scandirat(fd, ".", &entries, is_entry, alphasort);
+    struct stat info;
 
-    for (int i = 0; i < count; i++) {
-        const char *name = entries[i]->d_name;
+    for (FTSENT *entry; (entry = fts_read(walk)) != NULL;) {
+        bool top = entry->fts_level == 1, late = ocf_now_ms() >= until_ms,
+             counts;
 
-        if (strncmp(name, prefix, strlen(prefix)) == 0) {
-            name_use(name, &one);
-            if (strcmp(one.what, sum.what) != 0)
-                sum = one;
-            sum.bytes += measure(walk, fd, name, 0);
-            if (sum.bytes > largest->bytes)
-                *largest = sum;
-        }
-        free(entries[i]);
+        /* A directory is returned again after its contents, or if it cannot be read. */
+        if (entry->fts_level == 0 || entry->fts_info == FTS_DP ||
+            entry->fts_info == FTS_DNR)
+            continue;
+        counts = (top ? strncmp(entry->fts_name, prefix, strlen(prefix)) == 0
+                      : !late) &&
+                 lstat(entry->fts_path, &info) == 0 && info.st_dev == device;
+        if (!counts || late || entry->fts_level > DEPTH)
+            fts_set(walk, entry, FTS_SKIP);
+        if (!counts)
+            continue;
+        if (top)
+            name_use(entry->fts_name, &one);
+        if (strcmp(one.what, sum.what) != 0)
+            sum = one;
+        sum.bytes += (uint64_t)info.st_blocks * BLOCK_BYTES;
+        if (sum.bytes > largest->bytes)
+            *largest = sum;
     }
-    free((void *)entries);
 }
 
 void disk_find_largest(const char *directory, uid_t uid, const char *prefix,
                        struct disk_use *use)
 {
+    /* FTS_NOSTAT, so that the time limit also holds within a large directory. */
+    const int options = FTS_PHYSICAL | FTS_COMFOLLOW | FTS_NOCHDIR | FTS_NOSTAT;
+    const char *const paths[] = {directory, NULL};
     struct as_user user;
     struct stat info;
-    int fd = -1;
+    FTS *walk = NULL;
 
-    if (as_user_begin(&user, uid, AS_USER_GROUP) == 0)
-        fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (fd >= 0 && fstat(fd, &info) == 0)
-        find_largest(fd, prefix,
-                     &(struct walk){.device = info.st_dev,
-                                    .until_ms = ocf_now_ms() + MEASURE_MS},
-                     use);
-    if (fd >= 0)
-        close(fd);
+    if (as_user_begin(&user, uid, AS_USER_GROUP) == 0 &&
+        stat(directory, &info) == 0)
+        walk = fts_open((char *const *)paths, options, by_name);
+    if (walk != NULL) {
+        find_largest(walk, info.st_dev, prefix, use);
+        fts_close(walk);
+    }
     as_user_end(&user);
 }
 

@@ -39,17 +39,12 @@ static int open_new(int dir, const char *name, bool reuse)
     return openat(dir, name, flags | O_CREAT | O_EXCL, 0600);
 }
 
-static int write_new(int dir, const char *name, const void *data, size_t len,
-                     unsigned flags)
+static int fill(int fd, const void *data, size_t len)
 {
-    int fd = open_new(dir, name, (flags & DURABLE_KEEP_SPARE) != 0);
-
-    if (fd < 0)
-        return errno;
     errno = ENOSPC; /* of a short write */
     if (write(fd, data, len) != (ssize_t)len || ftruncate(fd, (off_t)len) != 0)
-        return flush_and_close(fd, errno);
-    return flush_and_close(fd, 0);
+        return errno;
+    return 0;
 }
 
 int durable_write(const char *directory, const char *name, const void *data,
@@ -57,14 +52,15 @@ int durable_write(const char *directory, const char *name, const void *data,
 {
     bool spare = (flags & DURABLE_KEEP_SPARE) != 0;
     char new[NAME_MAX + 1];
-    int dir, rc;
+    int dir, fd, rc;
 
     if (snprintf(new, sizeof new, "%s.new", name) >= (int)sizeof new)
         return ENAMETOOLONG;
     dir = open_directory(directory);
     if (dir < 0)
         return errno;
-    rc = write_new(dir, new, data, len, flags);
+    fd = open_new(dir, new, spare);
+    rc = fd >= 0 ? flush_and_close(fd, fill(fd, data, len)) : errno;
     if (rc == 0 &&
         (!spare || renameat2(dir, new, dir, name, RENAME_EXCHANGE) != 0) &&
         renameat(dir, new, dir, name) != 0)

@@ -51,15 +51,6 @@ const char *database_address(const struct database *database, const char *node)
     return place < NODES_MAX ? database->links.list[place].address : node;
 }
 
-static bool lists(char *list, const char *address)
-{
-    while (list != NULL) {
-        if (strcmp(strsep(&list, ","), address) == 0)
-            return true;
-    }
-    return false;
-}
-
 /* A server prints the addresses of its clients as numbers, in its own spelling. */
 const char *database_node(const struct database *database, const char *address)
 {
@@ -75,9 +66,12 @@ const char *database_node(const struct database *database, const char *address)
         return address;
     for (size_t i = 0; i < links->count; i++) {
         struct resolver_query query = resolver_ask(links->list[i].address);
+        char *rest = resolver_collect(&query, until_ms, list) ? list : NULL;
 
-        if (resolver_collect(&query, until_ms, list) && lists(list, number))
-            return links->list[i].name;
+        while (rest != NULL) {
+            if (strcmp(strsep(&rest, ","), number) == 0)
+                return links->list[i].name;
+        }
     }
     return address;
 }

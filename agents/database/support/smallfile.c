@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -86,8 +85,7 @@ bool smallfile_read(const struct smallfile_dir *dir, const char *name,
 
     if (rc == 0)
         rc = load(&file, size - 1, &content);
-    if (content.len > 0)
-        memcpy(text, content.data, content.len);
+    memcpy(text, buf_text(&content), content.len);
     text[rc == 0 ? content.len : 0] = '\0';
     buf_free(&content);
     return leave(&file, rc) == 0;
@@ -109,8 +107,7 @@ int smallfile_write(const struct smallfile_dir *dir, const char *name,
     int rc = enter(&file, dir, name);
 
     if (rc == 0)
-        rc = durable_write(file.path, split(&file), text, strlen(text),
-                           dir->flags);
+        rc = durable_write(file.path, split(&file), text, strlen(text), 0);
     return leave(&file, rc);
 }
 
@@ -126,7 +123,7 @@ int smallfile_append(const struct smallfile_dir *dir, const char *name,
     buf_bytes(&content, text, strlen(text));
     if (rc == 0 || rc == ENOENT)
         rc = durable_write(file.path, split(&file), content.data, content.len,
-                           dir->flags);
+                           0);
     buf_free(&content);
     return leave(&file, rc);
 }

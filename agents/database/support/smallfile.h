@@ -21,7 +21,6 @@ struct smallfile_dir {
     /* Root reads and writes as this user and group. 0: as itself. */
     uid_t uid;
     gid_t gid;
-    unsigned flags; /* of durable_write */
 };
 
 bool smallfile_exists(const struct smallfile_dir *dir, const char *name);

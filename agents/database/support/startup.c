@@ -23,17 +23,13 @@ int startup_await(const struct database *database, const uint64_t *until_ms,
         if (state == STARTUP_FAILED)
             return 1;
         program_look(database->ocf, &program);
-        if (program_has_ended(&program)) {
-            ocf_reason(database->ocf,
-                       "the server has ended: see its log or the journal");
-            return 1;
-        }
+        if (program_has_ended(&program))
+            return OCF_FAIL(database->ocf, 1,
+                            "the server has ended: see its log or the journal");
         if (state == STARTUP_LOADING && ocf_now_ms() >= *until_ms)
             return database_trouble(database, "%s", why);
-        if (budget_is_spent(database, BUDGET_LAST)) {
-            ocf_reason(database->ocf, "%s", why);
-            return 1;
-        }
+        if (budget_is_spent(database, BUDGET_LAST))
+            return OCF_FAIL(database->ocf, 1, "%s", why);
         poll(NULL, 0,
              state == STARTUP_LOADING ? LOADING_PAUSE_MS : SILENT_PAUSE_MS);
     }

@@ -3,15 +3,15 @@
 #include <dirent.h>
 #include <errno.h>
 #include <poll.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
-#include "lib/ocf.h"
+#include "agents/database/support/budget.h"
+#include "agents/database/support/smallfile.h"
+#include "lib/newer_calls.h"
 
 static bool has_name(const char *name, const char *const *names)
 {
@@ -29,15 +29,12 @@ static bool is_server(pid_t pid, const struct stat *directory,
     char path[64], line[256] = "";
     const char *name, *rest;
     struct stat cwd;
-    FILE *file;
 
-    snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
-    file = fopen(path, "re");
-    if (file == NULL)
-        return false;
-    name = fgets(line, sizeof line, file) != NULL ? strchr(line, '(') : NULL;
+    snprintf(path, sizeof path, "/proc/%d", (int)pid);
+    smallfile_read_line(&(struct smallfile_dir){.path = path}, "stat", line,
+                        sizeof line);
+    name = strchr(line, '(');
     rest = strrchr(line, ')');
-    fclose(file);
     /* The name first: another process may work on a file system that hangs. */
     if (name == NULL || rest == NULL || !has_name(name + 1, names) ||
         sscanf(rest, ") %*c %d", parent) != 1)
@@ -69,17 +66,15 @@ pid_t unmanaged_find(const char *directory, const char *const *names)
 
 bool unmanaged_end(pid_t pid, int signal, uint64_t until_ms)
 {
-    struct pollfd ended = {.fd = (int)syscall(SYS_pidfd_open, pid, 0),
-                           .events = POLLIN};
-    uint64_t now;
+    int fd = pidfd_open(pid, 0);
+    bool ended;
 
-    if (ended.fd < 0)
+    if (fd < 0)
         return errno == ESRCH;
-    syscall(SYS_pidfd_send_signal, ended.fd, signal, NULL, 0);
+    pidfd_send_signal(fd, signal, NULL, 0);
     /* One that was stopped by a signal would not act on it. */
-    syscall(SYS_pidfd_send_signal, ended.fd, SIGCONT, NULL, 0);
-    while (ended.revents == 0 && (now = ocf_now_ms()) < until_ms)
-        poll(&ended, 1, until_ms - now < 1000 ? (int)(until_ms - now) : 1000);
-    close(ended.fd);
-    return ended.revents != 0;
+    pidfd_send_signal(fd, SIGCONT, NULL, 0);
+    ended = budget_poll(fd, POLLIN, until_ms) > 0;
+    close(fd);
+    return ended;
 }
