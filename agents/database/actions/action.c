@@ -145,7 +145,7 @@ void action_begin(struct action *action, struct ocf *ocf)
     database->trouble = action->trouble;
     nodes_read(paths_corosync_conf(), &database->nodes);
     nodes_read_links(paths_corosync_conf(),
-                     kind->port != NULL && ocf_given(ocf, DATABASE_ADDRESSES)
+                     ocf_given(ocf, DATABASE_ADDRESSES)
                          ? ocf_text(ocf, DATABASE_ADDRESSES)
                          : "",
                      &database->links);

@@ -3,7 +3,9 @@
  * WHAT
  *   One action or step has the turn, until it ends. Any of them may be ended at any point, because
  *   the next one continues from the record and the server. So there is one rule: a claimant waits,
- *   and ends a holder that it outranks.
+ *   and ends a holder that its rank allows.
+ *
+ *   What only takes service away does not depend on the turn: a stop, and giving up the role.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_FAST_TURN_H
 #define HOTWARM_AGENTS_DATABASE_FAST_TURN_H
@@ -13,7 +15,7 @@
 enum turn_rank {
     TURN_ROUTINE, /* a monitor, notification or step: it ends no holder */
     TURN_AWAITED, /* a step that clients wait for: it ends a holder that yields */
-    TURN_CHANGE /* a start, stop, promotion or demotion that has waited: it ends any */
+    TURN_CHANGE /* any other action, or a monitor whose server has failed: it ends any */
 };
 
 /* Whether steps may run beside the actions. Otherwise each action has the turn. */

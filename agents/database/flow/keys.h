@@ -20,7 +20,8 @@
 #define HEALTH_WATCHES_KEY "hotwarm:watches:%s:%s"
 /* step: the number of false alarms; for an hour after the last. */
 #define ALARMS_KEY "hotwarm:alarms:%s"
-/* details. The first lasts as the health does, the second until a start or stop. */
+/* details. The first lasts as the health does, the second until a start or stop, or until
+ * the tool asks for new settings. */
 #define DETAILS_KEY "hotwarm:details:%s:%s"
 #define DETAILS_SETTINGS_KEY "hotwarm:settings:%s:%s"
 /* ports; until all can be reached, or a few monitors are missed. */

@@ -5,12 +5,12 @@
  *   promoted          role           this node has the primary's role; until it gives that up
  *   opening           role           its server is not writable yet; until it is
  *   demoting          role           a follower may still have the role; until none has
- *   primary           role           a link to "up NODE" or "down NODE"; until the role changes
+ *   primary           role           a link to "up NODE" or "down NODE"; until that or the role changes
  *   followers/NAME    that follower  its callback; while it runs
  *   addresses/NAME    that follower  a link to its address, which the lease guards; while it runs
  *   callback          fast           the parameters for steps; while a resident process is wanted
  *   pooler            pooler         the parameters for its commands; until the next command
- *   leaving           leaving        standbys that are about to stop; for a minute
+ *   leaving           leaving        standbys that are about to stop; at most a minute
  *   unanswered        halt           since when the server is silent; until it answers or starts
  *   settings.started  settings       the settings at the server's start; until the next start
  *   copy-attempts     copy_attempts  failed copies; until the node replicates
