@@ -218,6 +218,9 @@ static void the_manual_has_every_state_and_only_true_arrows(void **state)
     file = fopen(line, "re");
     assert_non_null(file);
     while (fgets(line, sizeof line, file) != NULL &&
+           strcmp(line, "## The resident process\n") != 0)
+        continue;
+    while (fgets(line, sizeof line, file) != NULL &&
            strcmp(line, "## The record\n") != 0) {
         if (sscanf(line, " %15[a-z] --> %15[a-z]: %15[a-z ]", from, to,
                    cause) == 3) {
