@@ -12,17 +12,12 @@
 #include "agents/database/mysql/paths.h"
 #include "agents/database/support/budget.h"
 #include "agents/database/support/cluster_secret.h"
+#include "lib/buf.h"
 
-#define DEFINITION                                                             \
-    "%s@%s IDENTIFIED BY %s WITH MAX_UPDATES_PER_HOUR %d PASSWORD EXPIRE "     \
-    "NEVER"
+#define CLONE_USER "%.75s_copy"
+#define OPTIONS "WITH MAX_UPDATES_PER_HOUR " MYSQL_MARK " PASSWORD EXPIRE NEVER"
 
-enum {
-    PASSWORD_REJECTED = 1819,
-    DONOR_MS = 3000,
-    HOSTS_BYTES = NODES_MAX * MYSQL_HOSTS_BYTES,
-    STAMP_BYTES = NODES_MAX * NODES_NAME_BYTES + 64
-};
+enum { DONOR_MS = 3000, STAMP_BYTES = NODES_MAX * NODES_NAME_BYTES + 64 };
 
 /* In the run directory: what the accounts were last created from. */
 static const char STAMP[] = "accounts";
@@ -32,18 +27,13 @@ const char *mysql_account_user(const struct ocf *ocf, struct mysql_conn *conn)
     return mysql_conn_quote(conn, ocf_text(ocf, MYSQL_REPLICATION_USER));
 }
 
-static void name_clone_user(const struct ocf *ocf, char user[MYSQL_USER_BYTES])
-{
-    snprintf(user, MYSQL_USER_BYTES, "%.75s_copy",
-             ocf_text(ocf, MYSQL_REPLICATION_USER));
-}
-
 const char *mysql_account_clone_user(const struct ocf *ocf,
                                      struct mysql_conn *conn)
 {
     char user[MYSQL_USER_BYTES];
 
-    name_clone_user(ocf, user);
+    snprintf(user, sizeof user, CLONE_USER,
+             ocf_text(ocf, MYSQL_REPLICATION_USER));
     return mysql_conn_quote(conn, user);
 }
 
@@ -59,9 +49,8 @@ static bool find_password(const struct ocf *ocf,
                  ocf_text(ocf, MYSQL_REPLICATION_PASSWD));
         return true;
     }
-    if (cluster_secret(text, MYSQL_PASSWORD_BYTES))
-        return true;
-    return OCF_FAIL(ocf, false,
+    return cluster_secret(text, MYSQL_PASSWORD_BYTES) ||
+           OCF_FAIL(ocf, false,
                     "cannot read %s to derive the replication password: set "
                     "replication_passwd_file",
                     paths_corosync_key());
@@ -93,7 +82,8 @@ struct mysql_conn *mysql_account_open_donor(const struct database *database,
     struct mysql_conn_failure failure;
     struct mysql_conn *conn = NULL;
 
-    name_clone_user(database->ocf, user);
+    snprintf(user, sizeof user, CLONE_USER,
+             ocf_text(database->ocf, MYSQL_REPLICATION_USER));
     if (find_password(database->ocf, password)) {
         conn = mysql_conn_open(&target, &failure);
         target.tls = false;
@@ -108,8 +98,8 @@ static bool count_accounts(struct mysql_conn *conn, const char *user)
 {
     return mysql_conn_exec(
         conn,
-        "SELECT SUM(max_questions<>%d) AS every, SUM("
-        "max_updates=%d) AS marked, "
+        "SELECT SUM(max_questions<>%s) AS every, SUM("
+        "max_updates=%s) AS marked, "
         "SUM(host='%%') AS anywhere FROM mysql.user WHERE user=%s",
         MYSQL_MARK, MYSQL_MARK, user);
 }
@@ -124,7 +114,7 @@ bool mysql_account_prevents_lock(const struct ocf *ocf, struct mysql_conn *conn,
 
     if (!mysql_conn_exec(conn,
                          "SELECT host FROM mysql.user WHERE user=%s AND "
-                         "max_questions<>%d AND (FIND_IN_SET(host, LOWER(%s)) "
+                         "max_questions<>%s AND (FIND_IN_SET(host, LOWER(%s)) "
                          "OR FIND_IN_SET(SUBSTRING_INDEX(host, '.', 1), "
                          "LOWER(%s)))",
                          user, MYSQL_MARK, list, list) ||
@@ -144,13 +134,12 @@ static int check_existing(const struct database *database,
     const struct ocf *ocf = database->ocf;
 
     if (!ocf_given(ocf, MYSQL_REPLICATION_PASSWD) &&
-        !ocf_given(ocf, MYSQL_REPLICATION_PASSWD_FILE)) {
-        ocf_reason(ocf,
-                   "the account %.30s exists: set replication_passwd_file to "
-                   "its password, or choose another replication_user",
-                   user);
-        return 1;
-    }
+        !ocf_given(ocf, MYSQL_REPLICATION_PASSWD_FILE))
+        return OCF_FAIL(
+            ocf, 1,
+            "the account %.30s exists: set replication_passwd_file to "
+            "its password, or choose another replication_user",
+            user);
     for (size_t i = 0; i < database->links.count; i++) {
         const struct node *node = &database->links.list[i];
         char list[MYSQL_HOSTS_BYTES], why[DRIVER_TROUBLE_BYTES];
@@ -159,85 +148,108 @@ static int check_existing(const struct database *database,
         mysql_hosts_list(ocf, node->address, list);
         snprintf(hosts, sizeof hosts, "%s,%s,%s", list, node->address,
                  node->name);
-        if (mysql_account_prevents_lock(ocf, conn, hosts, why)) {
-            ocf_reason(ocf, "%s", why);
-            return 1;
-        }
+        if (mysql_account_prevents_lock(ocf, conn, hosts, why))
+            return OCF_FAIL(ocf, 1, "%s", why);
     }
     return 0;
 }
 
-/* The nodes' addresses, separated by commas. Each has the wildcard _ for its first separator:
- * the account for the exact address is the one that locks a node out (lockout.h). */
-static void list_hosts(const struct database *database, char hosts[HOSTS_BYTES])
+static bool is_rejected(const struct mysql_conn *conn)
 {
-    size_t len = 0;
-
-    hosts[0] = '\0';
-    for (size_t i = 0; i < database->links.count; i++) {
-        char list[MYSQL_HOSTS_BYTES], *rest = list;
-
-        if (!mysql_hosts_list(database->ocf, database->links.list[i].address,
-                              list))
-            continue;
-        while (rest != NULL) {
-            const char *address = strsep(&rest, ",");
-            int first = (int)strcspn(address, ".:");
-
-            if (address[first] != '\0')
-                len += (size_t)snprintf(hosts + len, HOSTS_BYTES - len,
-                                        "%s%.*s_%s", len > 0 ? "," : "", first,
-                                        address, address + first + 1);
-        }
-    }
+    return mysql_conn_is_refusal(conn) &&
+           mysql_conn_errno(conn) != MYSQL_LOCK_TIMEOUT;
 }
 
-static bool define(const struct database *database, struct mysql_conn *conn,
-                   const char *user, const char *password,
-                   const char *privileges)
+bool mysql_account_add(struct mysql_conn *conn, const char *user,
+                       const char *host, const char *password,
+                       const char *options)
 {
-    char hosts[HOSTS_BYTES], *rest = hosts;
+    static const char sql[] =
+        "CREATE USER IF NOT EXISTS %s@%s IDENTIFIED %s %s %s";
 
-    list_hosts(database, hosts);
-    while (rest != NULL && *rest != '\0') {
-        const char *host = mysql_conn_quote(conn, strsep(&rest, ","));
-
-        if (!mysql_conn_exec(conn, "CREATE USER IF NOT EXISTS " DEFINITION,
-                             user, host, password, MYSQL_MARK) ||
-            !mysql_conn_exec(conn, "ALTER USER " DEFINITION, user, host,
-                             password, MYSQL_MARK) ||
-            !mysql_conn_exec(conn, "GRANT %s ON *.* TO %s@%s", privileges, user,
-                             host))
-            return false;
-    }
-    return true;
+    return mysql_conn_exec(conn, sql, user, host, "BY", password, options) ||
+           (is_rejected(conn) &&
+            mysql_conn_exec(conn, sql, user, host, "WITH",
+                            mysql_dialect_of(conn)->no_login, options));
 }
 
-/* Drops the agent's accounts for other hosts. Their connections stay. The one for any host is
- * dropped only under the default name: earlier versions also took over an existing account. */
-static bool drop_others(const struct database *database,
-                        struct mysql_conn *conn, const char *user,
-                        bool inherited)
+bool mysql_account_drop(struct mysql_conn *conn, const char *which)
+{
+    while (mysql_conn_exec(conn, "SELECT user, host FROM mysql.user WHERE %s",
+                           which)) {
+        const char *user = mysql_conn_quoted(conn, "user");
+        const char *host = mysql_conn_quoted(conn, "host");
+
+        if (*mysql_conn_text(conn, "user") == '\0')
+            return true;
+        if (!mysql_dialect_exec(conn, mysql_dialect_of(conn)->unlock) ||
+            !mysql_conn_exec(conn, "DROP USER IF EXISTS %s@%s", user, host) ||
+            !mysql_dialect_exec(conn, mysql_dialect_of(conn)->lock))
+            break;
+    }
+    return false;
+}
+
+/* A password policy may reject the derived password, or any that is set a second time. It does not
+ * apply to a hash. */
+static bool define(struct mysql_conn *conn, const char *user, const char *host,
+                   const char *password)
+{
+    const char *quoted = mysql_conn_quote(conn, password);
+
+    if (!mysql_account_add(conn, user, host, quoted, OPTIONS))
+        return false;
+    if (mysql_conn_exec(conn, "ALTER USER %s@%s IDENTIFIED BY %s " OPTIONS,
+                        user, host, quoted) ||
+        (is_rejected(conn) &&
+         mysql_dialect_of(conn)->set_hash(conn, user, host, password)))
+        return true;
+    if (is_rejected(conn))
+        mysql_conn_set_error(conn, "password validation rejects its password: "
+                                   "set replication_passwd_file");
+    return false;
+}
+
+/* Defines the account for each node's addresses, with the wildcard _ for the first separator: the
+ * account for the exact address is the one that locks a node out (lockout.h). If all are known, drops
+ * the agent's accounts for other hosts. The one for any host is dropped only under the default name:
+ * earlier versions also took over an existing account. */
+static bool define_all(const struct database *database, struct mysql_conn *conn,
+                       const char *user, const char *password,
+                       const char *privileges, bool inherited)
 {
     bool own = strcmp(ocf_text(database->ocf, MYSQL_REPLICATION_USER),
                       mysql_param_table[MYSQL_REPLICATION_USER].fallback) == 0;
-    char hosts[HOSTS_BYTES];
+    bool ok = true, complete = true;
+    struct buf others = {0};
 
-    list_hosts(database, hosts);
-    while (mysql_conn_exec(
-        conn,
-        "SELECT host FROM mysql.user WHERE user=%s AND max_questions<>%d AND "
-        "(max_updates=%d OR (%d AND host='%%')) AND (%d OR host<>'%%') AND "
-        "NOT FIND_IN_SET(host, '%s')",
-        user, MYSQL_MARK, MYSQL_MARK, inherited, own, hosts)) {
-        if (*mysql_conn_text(conn, "host") == '\0')
-            return true;
-        if (!mysql_conn_exec(
-                conn, "DROP USER %s@%s", user,
-                mysql_conn_quote(conn, mysql_conn_text(conn, "host"))))
-            return false;
+    buf_printf(&others,
+               "user=%s AND max_questions<>%s AND (max_updates=%s OR "
+               "(%d AND host='%%')) AND (%d OR host<>'%%')",
+               user, MYSQL_MARK, MYSQL_MARK, inherited, own);
+    for (size_t i = 0; i < database->links.count; i++) {
+        char list[MYSQL_HOSTS_BYTES], *rest = list;
+        bool known = mysql_hosts_list(database->ocf,
+                                      database->links.list[i].address, list);
+
+        complete = complete && known;
+        while (ok && known && rest != NULL) {
+            char *address = strsep(&rest, ","), *first = strpbrk(address, ".:");
+            const char *host;
+
+            if (first == NULL)
+                continue;
+            *first = '_';
+            host = mysql_conn_quote(conn, address);
+            buf_printf(&others, " AND host<>%s", host);
+            ok = define(conn, user, host, password) &&
+                 mysql_conn_exec(conn, "GRANT %s ON *.* TO %s@%s", privileges,
+                                 user, host);
+        }
     }
-    return false;
+    ok = ok && (!complete || mysql_account_drop(conn, buf_text(&others)));
+    buf_free(&others);
+    return ok;
 }
 
 static int create(const struct database *database, struct mysql_conn *conn,
@@ -252,17 +264,11 @@ static int create(const struct database *database, struct mysql_conn *conn,
         !(inherited && mysql_conn_number(conn, "anywhere") > 0))
         return check_existing(database, conn, user);
     ok = ok && mysql_dialect_exec(conn, dialect->unlock) &&
-         define(database, conn, user, password, privileges) &&
-         (!mysql_hosts_are_known(database) ||
-          drop_others(database, conn, user, inherited));
-    if (!ok && mysql_conn_errno(conn) == PASSWORD_REJECTED)
-        mysql_conn_set_error(conn, "password validation rejects its password: "
-                                   "set replication_passwd_file");
+         define_all(database, conn, user, password, privileges, inherited);
     if (mysql_dialect_exec(conn, dialect->lock) && ok)
         return 0;
-    ocf_reason(database->ocf, "cannot create the account %s: %s", user,
-               mysql_conn_error(conn));
-    return 1;
+    return OCF_FAIL(database->ocf, 1, "cannot create the account %s: %s", user,
+                    mysql_conn_error(conn));
 }
 
 bool mysql_account_is_inherited(const struct ocf *ocf, struct mysql_conn *conn)
@@ -292,14 +298,13 @@ bool mysql_account_is_inherited(const struct ocf *ocf, struct mysql_conn *conn)
 static void make_stamp(const struct database *database, char stamp[STAMP_BYTES])
 {
     const struct ocf *ocf = database->ocf;
-    struct stat info;
+    struct stat info = {0};
     size_t len;
 
-    if (stat(ocf_given(ocf, MYSQL_REPLICATION_PASSWD_FILE)
-                 ? ocf_text(ocf, MYSQL_REPLICATION_PASSWD_FILE)
-                 : paths_corosync_key(),
-             &info) != 0)
-        info = (struct stat){.st_size = 0};
+    stat(ocf_given(ocf, MYSQL_REPLICATION_PASSWD_FILE)
+             ? ocf_text(ocf, MYSQL_REPLICATION_PASSWD_FILE)
+             : paths_corosync_key(),
+         &info);
     len =
         (size_t)snprintf(stamp, STAMP_BYTES, "%lld.%ld",
                          (long long)info.st_ctim.tv_sec, info.st_ctim.tv_nsec);
@@ -312,23 +317,25 @@ int mysql_account_create(const struct database *database,
                          struct mysql_conn *conn)
 {
     const struct ocf *ocf = database->ocf;
-    const char *grants = mysql_dialect_of(conn)->clone_grants, *password;
+    const char *grants = mysql_dialect_of(conn)->clone_grants;
     bool inherited = mysql_account_is_inherited(ocf, conn);
-    char stamp[STAMP_BYTES];
+    char stamp[STAMP_BYTES], password[MYSQL_PASSWORD_BYTES];
+    int rc;
 
     /* If this attempt fails or is killed, the next monitor repeats it. */
     mysql_paths_remove(ocf, MYSQL_IN_RUN, STAMP);
     /* Before the password is read, so that no change is missed. */
     make_stamp(database, stamp);
     mysql_hosts_resolve(database);
-    password = mysql_account_password(ocf, conn);
-    return password == NULL ||
-           create(database, conn, mysql_account_user(ocf, conn), password,
-                  "REPLICATION SLAVE", inherited) != 0 ||
-           (grants != NULL &&
-            create(database, conn, mysql_account_clone_user(ocf, conn),
-                   password, grants, inherited) != 0) ||
-           mysql_paths_write(ocf, MYSQL_IN_RUN, STAMP, stamp) != 0;
+    rc = !find_password(ocf, password) ||
+         create(database, conn, mysql_account_user(ocf, conn), password,
+                "REPLICATION SLAVE", inherited) != 0 ||
+         (grants != NULL &&
+          create(database, conn, mysql_account_clone_user(ocf, conn), password,
+                 grants, inherited) != 0) ||
+         mysql_paths_write(ocf, MYSQL_IN_RUN, STAMP, stamp) != 0;
+    explicit_bzero(password, sizeof password);
+    return rc;
 }
 
 void mysql_account_refresh(const struct database *database,

@@ -16,7 +16,7 @@
 
 /* A resource limit that marks the agent's accounts: MAX_QUERIES_PER_HOUR on the locked ones
  * (lockout.h), MAX_UPDATES_PER_HOUR on the others. */
-enum { MYSQL_MARK = 1000000007 };
+#define MYSQL_MARK "1000000007"
 
 /* The quoted name of the replication account. */
 const char *mysql_account_user(const struct ocf *ocf, struct mysql_conn *conn);
@@ -36,6 +36,15 @@ struct mysql_conn *mysql_account_open_donor(const struct database *database,
 
 /* Whether the accounts were created by an earlier version of the agent, which set no mark. */
 bool mysql_account_is_inherited(const struct ocf *ocf, struct mysql_conn *conn);
+
+/* Creates an account from quoted strings, unless it exists. Needs the dialect's `unlock`. If a policy
+ * rejects the password, the account accepts no login. */
+bool mysql_account_add(struct mysql_conn *conn, const char *user,
+                       const char *host, const char *password,
+                       const char *options);
+
+/* Drops the accounts whose row in mysql.user satisfies `which`. Their connections stay. */
+bool mysql_account_drop(struct mysql_conn *conn, const char *which);
 
 /* Creates the accounts, or updates their password. Returns 0, or fails with a reason. */
 int mysql_account_create(const struct database *database,

@@ -53,14 +53,13 @@ bool mysql_clients_kill(struct mysql_conn *conn, const char *which)
 bool mysql_clients_end(struct mysql_conn *conn, const char *which,
                        uint64_t until_ms)
 {
-    uint64_t newest;
+    /* Connections that are opened later are left alone. */
+    const uint64_t newest = mysql_conn_count(
+        conn, "SELECT MAX(id) FROM information_schema.processlist");
     int count;
 
-    /* Connections that are opened later are left alone. */
-    if (!mysql_conn_exec(conn, "SELECT MAX(id) AS id FROM "
-                               "information_schema.processlist"))
+    if (newest == 0)
         return false;
-    newest = mysql_conn_number(conn, "id");
     while ((count = kill_matching(conn, which, newest)) > 0 &&
            ocf_now_ms() < until_ms)
         poll(NULL, 0, PAUSE_MS);

@@ -68,27 +68,20 @@ static uint64_t deadline;
 /* Before the first connection, libmariadb looks up its port in every NSS services database,
  * and OpenSSL reads its configuration. That takes a quarter of a monitor's time, and a socket
  * connection needs neither. */
-static void skip_slow_init(void)
+static bool load(char why[MYSQL_ERROR_BYTES])
 {
     const uint64_t no_load_config = 0x80;
     int (*init)(uint64_t, const void *);
 
-    __nss_configure_lookup("services", "files");
-    *(void **)&init = dlsym(library.handle, "OPENSSL_init_crypto");
-    if (init != NULL)
-        init(no_load_config, NULL);
-}
-
-static bool load(char why[MYSQL_ERROR_BYTES])
-{
-    if (library.handle != NULL)
-        return true;
     library.handle = library_open(
         "libmariadb.so.3", "Debian: libmariadb3, RHEL: mariadb-connector-c",
         functions, why, MYSQL_ERROR_BYTES);
     if (library.handle == NULL)
         return false;
-    skip_slow_init();
+    __nss_configure_lookup("services", "files");
+    *(void **)&init = dlsym(library.handle, "OPENSSL_init_crypto");
+    if (init != NULL)
+        init(no_load_config, NULL);
     return true;
 }
 
@@ -179,7 +172,7 @@ struct mysql_conn *mysql_conn_open(const struct mysql_conn_target *target,
 
     assert(target->socket != NULL || target->host != NULL);
     failure->refusal = 0;
-    failure->hopeless = !load(failure->why);
+    failure->hopeless = library.handle == NULL && !load(failure->why);
     if (failure->hopeless)
         return NULL;
     conn = mem_calloc(1, sizeof *conn);
@@ -318,6 +311,11 @@ const char *mysql_conn_quote(struct mysql_conn *conn, const char *text)
     quoted->next = conn->quoted;
     conn->quoted = quoted;
     return quoted->text;
+}
+
+const char *mysql_conn_quoted(struct mysql_conn *conn, const char *column)
+{
+    return mysql_conn_quote(conn, mysql_conn_text(conn, column));
 }
 
 unsigned mysql_conn_errno(const struct mysql_conn *conn)

@@ -69,8 +69,9 @@ uint64_t mysql_conn_number(const struct mysql_conn *conn, const char *column);
 /* Moves to the next row. False if there is none. */
 bool mysql_conn_next(struct mysql_conn *conn);
 
-/* Escapes `text` and puts it in quotes. */
+/* Escapes `text`, or that column, and puts it in quotes. */
 const char *mysql_conn_quote(struct mysql_conn *conn, const char *text);
+const char *mysql_conn_quoted(struct mysql_conn *conn, const char *column);
 
 /* The error of the last statement that failed. */
 unsigned mysql_conn_errno(const struct mysql_conn *conn);

@@ -70,6 +70,11 @@ struct mysql_dialect {
     /* Makes the GTIDs of all later writes identify this term. */
     bool (*begin_term)(struct mysql_conn *conn, uint64_t term);
 
+    /* Sets an account's password as a hash. Only `password` is not quoted. */
+    bool (*set_hash)(struct mysql_conn *conn, const char *user,
+                     const char *host, const char *password);
+
+    const char *no_login;     /* for IDENTIFIED WITH: admits no replica */
     const char *clone_grants; /* for CLONE; NULL: no account needed */
 };
 

@@ -32,14 +32,13 @@ static bool has_write(struct mysql_conn *conn, const char *gtid)
 /* Within a domain, sequence numbers continue from one primary to the next. */
 static int64_t unapplied(const char *received, const struct position *applied)
 {
-    uint64_t done = mysql_position_writes(applied);
+    uint64_t all, done = mysql_position_writes(applied);
     struct position relayed;
 
     if (!mysql_position_parse(received, "", &relayed))
         return -1;
-    return mysql_position_writes(&relayed) > done
-               ? (int64_t)(mysql_position_writes(&relayed) - done)
-               : 0;
+    all = mysql_position_writes(&relayed);
+    return all > done ? (int64_t)(all - done) : 0;
 }
 
 /* Whether the error is "An attempt was made to binlog GTID 0-1-7 which ...", for a transaction
@@ -91,8 +90,7 @@ static int recover_relay_log(struct mysql_conn *conn, uint64_t until_ms)
     bool runs = strcmp(mysql_conn_text(conn, "Slave_SQL_Running"), "Yes") == 0;
     uint64_t position = mysql_conn_number(conn, "Relay_Log_Pos");
     uint64_t threads = mysql_conn_number(conn, "Connect_Retry") - 1;
-    const char *file =
-        mysql_conn_quote(conn, mysql_conn_text(conn, "Relay_Log_File"));
+    const char *file = mysql_conn_quoted(conn, "Relay_Log_File");
     int rc;
 
     if (!resumed) {
@@ -114,12 +112,10 @@ static int recover_relay_log(struct mysql_conn *conn, uint64_t until_ms)
             : 1;
     if (rc == EINPROGRESS)
         return rc;
-    return mysql_conn_exec(conn, "STOP SLAVE") &&
-                   mysql_conn_exec(conn,
-                                   "SET GLOBAL slave_parallel_threads=%" PRIu64,
-                                   threads)
-               ? rc
-               : 1;
+    return !mysql_conn_exec(conn, "STOP SLAVE") ||
+           !mysql_conn_exec(conn, "SET GLOBAL slave_parallel_threads=%" PRIu64,
+                            threads) ||
+           rc != 0;
 }
 
 /* Without verification, master_ssl uses TLS only if the source has it. */
@@ -168,6 +164,20 @@ static bool begin_term(struct mysql_conn *conn, uint64_t term)
                            mysql_conn_number(conn, "domain"));
 }
 
+/* With strict_password_validation, ALTER USER accepts no hash. */
+static bool set_hash(struct mysql_conn *conn, const char *user,
+                     const char *host, const char *password)
+{
+    return mysql_conn_exec(conn,
+                           "UPDATE mysql.global_priv SET priv=JSON_SET(priv, "
+                           "'$.plugin', 'mysql_native_password', "
+                           "'$.authentication_string', "
+                           "CONCAT('*', UPPER(SHA1(UNHEX(SHA1(%s)))))) "
+                           "WHERE user=%s AND host=%s",
+                           mysql_conn_quote(conn, password), user, host) &&
+           mysql_conn_exec(conn, "FLUSH LOCAL PRIVILEGES");
+}
+
 const struct mysql_dialect mysql_dialect_mariadb = {
     .primary = "MASTER",
     .standby = "SLAVE",
@@ -193,4 +203,6 @@ const struct mysql_dialect mysql_dialect_mariadb = {
         "GLOBAL rpl_semi_sync_master_wait_no_slave=1",
     .follow = follow,
     .fetch = fetch,
+    .set_hash = set_hash,
+    .no_login = "unix_socket",
     .begin_term = begin_term};

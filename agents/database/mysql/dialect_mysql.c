@@ -12,8 +12,10 @@
  */
 #include "agents/database/mysql/dialect.h"
 
+#include <crypt.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "agents/database/mysql/gtid_set.h"
 
@@ -66,19 +68,15 @@ static bool fetch(struct mysql_conn *conn, const struct position *until)
 /* Semi-sync is off meanwhile, because no standby is connected yet. */
 static bool log_mark(struct mysql_conn *conn, const char *gtid)
 {
-    uint64_t acks;
-
-    if (!mysql_conn_exec(conn, "%s", state))
-        return false;
-    acks = mysql_conn_number(conn, "acks") > 0;
-    return mysql_conn_exec(conn, "SET GLOBAL rpl_semi_sync_source_enabled=0") &&
+    return mysql_conn_exec(conn, "SET @semi=@@rpl_semi_sync_source_enabled") &&
+           mysql_conn_exec(conn, "SET GLOBAL rpl_semi_sync_source_enabled=0") &&
            mysql_conn_exec(conn, "SET SESSION sql_log_bin=1") &&
            mysql_conn_exec(conn, "SET SESSION gtid_next='%s'", gtid) &&
            mysql_conn_exec(conn, "BEGIN") && mysql_conn_exec(conn, "COMMIT") &&
            mysql_conn_exec(conn, "SET SESSION gtid_next='AUTOMATIC'") &&
            mysql_conn_exec(conn, "SET SESSION sql_log_bin=0") &&
-           mysql_conn_exec(
-               conn, "SET GLOBAL rpl_semi_sync_source_enabled=%" PRIu64, acks);
+           mysql_conn_exec(conn,
+                           "SET GLOBAL rpl_semi_sync_source_enabled=@semi");
 }
 
 bool mysql_dialect_mysql_mark(struct mysql_conn *conn, const char *uuid,
@@ -101,6 +99,25 @@ static bool begin_term(struct mysql_conn *conn, uint64_t term)
                                         origin) ||
             log_mark(conn, origin)) &&
            mysql_dialect_mysql_mark(conn, uuid, term);
+}
+
+/* The hash is crypt's SHA-256 with a salt of 20 characters, where crypt allows only 16. But the server
+ * also reads a prefix "rounds=5000$" as crypt does, which leaves 8. */
+static bool set_hash(struct mysql_conn *conn, const char *user,
+                     const char *host, const char *password)
+{
+    const char *salt = crypt_gensalt("$5$", 0, NULL, 0), *hash;
+    char setting[32];
+
+    if (salt == NULL)
+        return false;
+    snprintf(setting, sizeof setting, "$5$rounds=5000$%.8s", salt + 3);
+    hash = crypt(password, setting);
+    return hash != NULL && hash[0] == '$' &&
+           mysql_conn_exec(conn,
+                           "ALTER USER %s@%s IDENTIFIED WITH "
+                           "caching_sha2_password AS '$A$005$%s%s'",
+                           user, host, setting + 3, strrchr(hash, '$') + 1);
 }
 
 const struct mysql_dialect mysql_dialect_mysql = {
@@ -128,5 +145,8 @@ const struct mysql_dialect mysql_dialect_mysql = {
     .lock = "SET GLOBAL super_read_only=@@GLOBAL.read_only",
     .follow = follow,
     .fetch = fetch,
+    .set_hash = set_hash,
+    .no_login = "caching_sha2_password AS '$A$005$--------------------"
+                "-------------------------------------------'",
     .begin_term = begin_term,
     .clone_grants = "BACKUP_ADMIN"};

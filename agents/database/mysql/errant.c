@@ -1,7 +1,6 @@
 #include "agents/database/mysql/errant.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 
@@ -16,7 +15,6 @@
 #include "agents/database/mysql/source.h"
 #include "agents/database/mysql/sync.h"
 #include "agents/database/mysql/user.h"
-#include "lib/mem.h"
 
 static const char BASELINE[] = "hotwarm.closed";
 static const char FILTERED[] = "hotwarm.filtered";
@@ -110,14 +108,12 @@ static bool has_unreceived(struct mysql_conn *conn, const char *followed)
     return before != NULL &&
            mysql_conn_exec(conn, "SET @executed=@@GLOBAL.gtid_executed") &&
            mysql_source_query(conn) && *mysql_source_host(conn) != '\0' &&
-           mysql_conn_exec(
-               conn,
-               "SELECT @@server_uuid AS id, @executed AS executed, "
-               "GTID_SUBTRACT(@executed, CONCAT_WS(',', %s, %s, "
-               "@@GLOBAL.gtid_purged)) AS unreceived",
-               mysql_conn_quote(conn, before + 1),
-               mysql_conn_quote(conn,
-                                mysql_conn_text(conn, "Retrieved_Gtid_Set"))) &&
+           mysql_conn_exec(conn,
+                           "SELECT @@server_uuid AS id, @executed AS executed, "
+                           "GTID_SUBTRACT(@executed, CONCAT_WS(',', %s, %s, "
+                           "@@GLOBAL.gtid_purged)) AS unreceived",
+                           mysql_conn_quote(conn, before + 1),
+                           mysql_conn_quoted(conn, "Retrieved_Gtid_Set")) &&
            strncmp(followed, mysql_conn_text(conn, "id"),
                    (size_t)(before - followed)) == 0 &&
            mysql_gtid_set_has_unpromoted(mysql_conn_text(conn, "unreceived"),
@@ -126,18 +122,13 @@ static bool has_unreceived(struct mysql_conn *conn, const char *followed)
 
 int mysql_errant_note_replay(const struct ocf *ocf, struct mysql_conn *conn)
 {
-    char *followed;
-    bool errant;
+    static char followed[MYSQL_GTID_SET_BYTES];
 
     if (mysql_conn_is_mariadb(conn) ||
         mysql_paths_has(ocf, MYSQL_IN_DATA, FILTERED))
         return 0;
-    followed = mem_calloc(1, MYSQL_GTID_SET_BYTES);
-    mysql_paths_read(ocf, MYSQL_IN_RUN, FOLLOWED, followed,
-                     MYSQL_GTID_SET_BYTES);
-    errant = has_unreceived(conn, followed);
-    free(followed);
-    if (!errant)
+    mysql_paths_read(ocf, MYSQL_IN_RUN, FOLLOWED, followed, sizeof followed);
+    if (!has_unreceived(conn, followed))
         return 0;
     ocf_log(ocf, LOG_WARNING,
             "this standby has transactions that it did not receive from the "
@@ -213,16 +204,15 @@ static bool has_logged_more(const struct position *logged,
 int mysql_errant_resume(const struct ocf *ocf, struct mysql_conn *conn)
 {
     struct position applied, logged;
-    const char *text;
+    const char *own, *theirs;
 
     if (!mysql_conn_exec(conn, "SELECT @@gtid_binlog_pos AS logged, "
                                "@@gtid_slave_pos AS applied"))
         return 1;
-    text = mysql_conn_text(conn, "logged");
-    if (!mysql_position_parse(text, text, &logged) || logged.count == 0)
-        return mysql_errant_follow(ocf, conn);
-    text = mysql_conn_text(conn, "applied");
-    if (!mysql_position_parse(text, text, &applied) || applied.count == 0 ||
+    own = mysql_conn_text(conn, "logged");
+    theirs = mysql_conn_text(conn, "applied");
+    if (!mysql_position_parse(own, own, &logged) ||
+        !mysql_position_parse(theirs, theirs, &applied) || applied.count == 0 ||
         !has_logged_more(&logged, &applied))
         return mysql_errant_follow(ocf, conn);
     write_baseline(ocf, &applied);
@@ -309,11 +299,9 @@ int mysql_errant_promote(const struct ocf *ocf, struct mysql_conn *conn,
                   mysql_dialect_state(conn) && !is_own(conn, &baseline) &&
                   has_errant(conn, &baseline) &&
                   !mysql_dialect_mysql_mark(conn, baseline.parts[0].author,
-                                            term - 1)) {
-        ocf_reason(ocf, "cannot make the server read-write: %s",
-                   mysql_conn_error(conn));
-        return 1;
-    }
+                                            term - 1))
+        return OCF_FAIL(ocf, 1, "cannot make the server read-write: %s",
+                        mysql_conn_error(conn));
     return mysql_paths_remove(ocf, MYSQL_IN_DATA, FILTERED) != 0 ||
            mysql_paths_remove(ocf, MYSQL_IN_DATA, BASELINE) != 0;
 }

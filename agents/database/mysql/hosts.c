@@ -20,20 +20,7 @@ _Static_assert((int)MYSQL_HOSTS_BYTES >= RESOLVER_LIST_BYTES,
 /* In the run directory: when names were last resolved. */
 static const char TRIED[] = "hosts.tried";
 
-/* Replaces `address` with the one from which this node would connect to it. Sends nothing. */
-static bool find_source(struct addrinfo *address)
-{
-    int fd = socket(address->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    bool ok = fd >= 0 &&
-              connect(fd, address->ai_addr, address->ai_addrlen) == 0 &&
-              getsockname(fd, address->ai_addr, &address->ai_addrlen) == 0;
-
-    if (fd >= 0)
-        close(fd);
-    return ok;
-}
-
-/* Adds this node's address that leads to the numeric `address`. */
+/* Adds this node's address that leads to the numeric `address`. Sends nothing. */
 static void add_source(const char *address, char list[MYSQL_HOSTS_BYTES])
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM,
@@ -41,15 +28,20 @@ static void add_source(const char *address, char list[MYSQL_HOSTS_BYTES])
     const size_t len = strlen(list);
     struct addrinfo *found;
     char text[NI_MAXHOST];
+    int fd;
 
     if (getaddrinfo(address, "3306", &hints, &found) != 0)
         return;
-    if (find_source(found) &&
+    fd = socket(found->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    if (fd >= 0 && connect(fd, found->ai_addr, found->ai_addrlen) == 0 &&
+        getsockname(fd, found->ai_addr, &found->ai_addrlen) == 0 &&
         getnameinfo(found->ai_addr, found->ai_addrlen, text, sizeof text, NULL,
                     0, NI_NUMERICHOST) == 0 &&
         len + strlen(text) + 2 <= MYSQL_HOSTS_BYTES)
         snprintf(list + len, MYSQL_HOSTS_BYTES - len, "%s%.*s",
                  len > 0 ? "," : "", (int)strcspn(text, "%"), text);
+    if (fd >= 0)
+        close(fd);
     freeaddrinfo(found);
 }
 
@@ -86,34 +78,6 @@ bool mysql_hosts_sources(const struct ocf *ocf, const char *address,
     return sources[0] != '\0';
 }
 
-bool mysql_hosts_are_known(const struct database *database)
-{
-    char list[MYSQL_HOSTS_BYTES];
-
-    for (size_t i = 0; i < database->links.count; i++) {
-        if (!mysql_hosts_list(database->ocf, database->links.list[i].address,
-                              list))
-            return false;
-    }
-    return true;
-}
-
-/* An address from before the last reboot may be outdated. */
-static bool are_resolved(const struct database *database)
-{
-    char list[MYSQL_HOSTS_BYTES], name[MYSQL_HOSTS_BYTES];
-
-    for (size_t i = 0; i < database->links.count; i++) {
-        const char *address = database->links.list[i].address;
-
-        name_file(address, name);
-        if (!resolver_numeric(address, list) &&
-            !mysql_paths_has(database->ocf, MYSQL_IN_RUN, name))
-            return false;
-    }
-    return true;
-}
-
 void mysql_hosts_resolve(const struct database *database)
 {
     const struct nodes *nodes = &database->links;
@@ -140,18 +104,24 @@ void mysql_hosts_resolve(const struct database *database)
         if (strcmp(list, address) != 0 && strcmp(list, stored) != 0)
             mysql_paths_write(database->ocf, MYSQL_IN_DATA, name, list);
     }
-    if (!are_resolved(database)) {
-        snprintf(list, sizeof list, "%" PRIu64, ocf_now_ms());
-        mysql_paths_write(database->ocf, MYSQL_IN_RUN, TRIED, list);
-    }
+    snprintf(list, sizeof list, "%" PRIu64, ocf_now_ms());
+    mysql_paths_write(database->ocf, MYSQL_IN_RUN, TRIED, list);
 }
 
+/* An address from before the last reboot may be outdated. */
 bool mysql_hosts_retry_is_due(const struct database *database)
 {
-    char tried[32];
+    char text[MYSQL_HOSTS_BYTES], name[MYSQL_HOSTS_BYTES];
 
-    return !are_resolved(database) &&
-           (!mysql_paths_read(database->ocf, MYSQL_IN_RUN, TRIED, tried,
-                              sizeof tried) ||
-            ocf_now_ms() - strtoull(tried, NULL, 10) >= RETRY_MS);
+    for (size_t i = 0; i < database->links.count; i++) {
+        const char *address = database->links.list[i].address;
+
+        name_file(address, name);
+        if (!resolver_numeric(address, text) &&
+            !mysql_paths_has(database->ocf, MYSQL_IN_RUN, name))
+            return !mysql_paths_read(database->ocf, MYSQL_IN_RUN, TRIED, text,
+                                     sizeof text) ||
+                   ocf_now_ms() - strtoull(text, NULL, 10) >= RETRY_MS;
+    }
+    return false;
 }

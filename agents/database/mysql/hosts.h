@@ -19,8 +19,6 @@ enum { MYSQL_HOSTS_BYTES = 256 };
 /* Resolves all host names, within two seconds. Logs those that have no known address. */
 void mysql_hosts_resolve(const struct database *database);
 
-bool mysql_hosts_are_known(const struct database *database);
-
 /* Whether a name has not resolved since the reboot, and the last attempt was a minute ago. */
 bool mysql_hosts_retry_is_due(const struct database *database);
 

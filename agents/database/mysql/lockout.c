@@ -18,7 +18,8 @@
 enum { WHICH_BYTES = 1024, LIST_BYTES = RECORD_NODES * 2 * MYSQL_HOSTS_BYTES };
 
 /* Password validation plugins apply even to a locked account without privileges. */
-#define UNUSED_PASSWORD "Lk7-qZ2.xW9/vB4_mR6+tJ3:hN8@cF5-"
+#define UNUSED_PASSWORD "'Lk7-qZ2.xW9/vB4_mR6+tJ3:hN8@cF5-'"
+#define IS_LOCK "max_questions=" MYSQL_MARK
 
 /* The host of a connection in the process list, without its port. */
 #define PEER                                                                   \
@@ -26,46 +27,18 @@ enum { WHICH_BYTES = 1024, LIST_BYTES = RECORD_NODES * 2 * MYSQL_HOSTS_BYTES };
 
 /* An account for one address takes precedence over an account for a pattern. */
 static bool lock_out(struct mysql_conn *conn, const char *user,
-                     const char *host, bool locked)
+                     const char *host)
 {
-    const struct mysql_dialect *dialect = mysql_dialect_of(conn);
-    bool ok =
-        mysql_dialect_exec(conn, dialect->unlock) &&
-        (locked
-             ? mysql_conn_exec(conn,
-                               "CREATE USER IF NOT EXISTS %s@%s IDENTIFIED BY "
-                               "'" UNUSED_PASSWORD "' WITH "
-                               "MAX_QUERIES_PER_HOUR %d ACCOUNT LOCK",
-                               user, host, MYSQL_MARK)
-             : mysql_conn_exec(conn, "DROP USER IF EXISTS %s@%s", user, host));
-
-    return ok && mysql_dialect_exec(conn, dialect->lock);
-}
-
-static const char *quote_column(struct mysql_conn *conn, const char *column)
-{
-    return mysql_conn_quote(conn, mysql_conn_text(conn, column));
-}
-
-/* Removes the locks whose row in mysql.user satisfies `which`. */
-static bool lift(struct mysql_conn *conn, const char *which)
-{
-    while (mysql_conn_exec(conn,
-                           "SELECT user, host FROM mysql.user WHERE "
-                           "max_questions=%d AND %s LIMIT 1",
-                           MYSQL_MARK, which)) {
-        if (*mysql_conn_text(conn, "user") == '\0')
-            return true;
-        if (!lock_out(conn, quote_column(conn, "user"),
-                      quote_column(conn, "host"), false))
-            return false;
-    }
-    return false;
+    return mysql_dialect_exec(conn, mysql_dialect_of(conn)->unlock) &&
+           mysql_account_add(conn, user, host, UNUSED_PASSWORD,
+                             "WITH MAX_QUERIES_PER_HOUR " MYSQL_MARK
+                             " ACCOUNT LOCK") &&
+           mysql_dialect_exec(conn, mysql_dialect_of(conn)->lock);
 }
 
 bool mysql_lockout_lift(struct mysql_conn *conn)
 {
-    return lift(conn, "user<>''");
+    return mysql_account_drop(conn, IS_LOCK " AND user<>''");
 }
 
 /* --- the cluster's nodes --- */
@@ -125,17 +98,6 @@ static void append(char list[LIST_BYTES], const char *more)
     if (*more != '\0')
         snprintf(list + len, LIST_BYTES - len, "%s%s", len > 0 ? "," : "",
                  more);
-}
-
-static bool contains(const char *list, const char *address)
-{
-    const size_t len = strlen(address);
-
-    for (const char *at = list; (at = strstr(at, address)) != NULL; at++) {
-        if ((at == list || at[-1] == ',') && (at[len] == ',' || !at[len]))
-            return true;
-    }
-    return false;
 }
 
 static bool is_excluded(const struct database *database,
@@ -236,7 +198,8 @@ int mysql_lockout_admit(const struct database *database,
         const char *host = mysql_conn_quote(conn, address);
 
         /* A new node may have the address of one that was removed. */
-        if (contains(found.admitted, address))
+        if (mysql_conn_count(conn, "SELECT FIND_IN_SET(%s, %s)", host,
+                             mysql_conn_quote(conn, found.admitted)) > 0)
             continue;
         append(locked, address);
         if (mysql_conn_count(conn,
@@ -244,18 +207,16 @@ int mysql_lockout_admit(const struct database *database,
                              "host=LOWER(%s)",
                              user, host) == 1)
             continue;
-        if (!lock_out(conn, user, host, true))
+        if (!lock_out(conn, user, host))
             return 1;
         changed = true;
     }
     snprintf(lifted, sizeof lifted,
-             "user=%s AND NOT FIND_IN_SET(host, LOWER(%s))", user,
+             IS_LOCK " AND user=%s AND NOT FIND_IN_SET(host, LOWER(%s))", user,
              mysql_conn_quote(conn, locked));
     if (can_move(database) &&
-        mysql_conn_count(
-            conn,
-            "SELECT COUNT(*) FROM mysql.user WHERE max_questions=%d AND %s",
-            MYSQL_MARK, lifted) != 0)
+        mysql_conn_count(conn, "SELECT 1 FROM mysql.user WHERE %s", lifted) !=
+            0)
         changed = true;
     /* Locking an account does not end its connections, so kill them, also if an earlier action
      * died before that step. The replicas that are not locked out reconnect at once. */
@@ -264,7 +225,7 @@ int mysql_lockout_admit(const struct database *database,
          (*found.excluded != '\0' && excluded_is_connected(conn, members))) &&
         !mysql_clients_end(conn, which, database->deadline_ms))
         return 1;
-    if (!lift(conn, lifted))
+    if (!mysql_account_drop(conn, lifted))
         return 1;
     return escapes ? database_trouble(database,
                                       "cannot lock out %.60s, whose address is "
@@ -275,23 +236,17 @@ int mysql_lockout_admit(const struct database *database,
 
 /* --- other replicas --- */
 
-static uint64_t count_connections(struct mysql_conn *conn, const char *own)
-{
-    return mysql_conn_exec(conn,
-                           "SELECT COUNT(*) AS n FROM "
-                           "information_schema.processlist WHERE user=%s",
-                           own)
-               ? mysql_conn_number(conn, "n")
-               : UINT64_MAX;
-}
-
 /* The cluster's own replicas are counted twice, since they may connect or leave meanwhile. */
 static bool external_acknowledges(struct mysql_conn *conn, const char *own)
 {
-    uint64_t before = count_connections(conn, own);
-    uint64_t all = mysql_sync_standbys(conn);
+    char which[WHICH_BYTES];
+    uint64_t before, all;
 
-    return all > before && all > count_connections(conn, own);
+    snprintf(which, sizeof which, "user=%s", own);
+    before = mysql_clients_count(conn, which);
+    all = mysql_conn_errno(conn) == 0 ? mysql_sync_standbys(conn) : 0;
+    return all > before && all > mysql_clients_count(conn, which) &&
+           mysql_conn_errno(conn) == 0;
 }
 
 bool mysql_lockout_expel(const struct database *database,
@@ -311,8 +266,8 @@ bool mysql_lockout_expel(const struct database *database,
             return false;
         if (*mysql_conn_text(conn, "user") == '\0')
             return true;
-        user = quote_column(conn, "user");
-        host = quote_column(conn, "address");
+        user = mysql_conn_quoted(conn, "user");
+        host = mysql_conn_quoted(conn, "address");
         if (!external_acknowledges(conn, own))
             return true;
         ocf_log(
@@ -324,7 +279,7 @@ bool mysql_lockout_expel(const struct database *database,
                  "command LIKE 'Binlog Dump%%' AND user=%s AND "
                  "host LIKE CONCAT(%s, ':%%')",
                  user, host);
-        if (!lock_out(conn, user, host, true) ||
+        if (!lock_out(conn, user, host) ||
             !mysql_clients_end(conn, which, database->deadline_ms))
             return false;
     }

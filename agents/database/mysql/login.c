@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 #include <sys/socket.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -16,11 +15,13 @@
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/user.h"
+#include "lib/buf.h"
 #include "lib/secret.h"
+
+#define ACCOUNT "`" MYSQL_LOGIN_USER "`@`%s`"
 
 enum {
     PASSWORD_BYTES = 41,
-    STATEMENT_BYTES = 256,
     INIT_FILE_BYTES = 64 << 20,
     /* Above Linux's ephemeral port range. */
     FIRST_PORT = 61000,
@@ -29,7 +30,6 @@ enum {
     TLS_REQUIRED = 3159
 };
 
-static const char PORT_FILE[] = "port";
 static const char OPTIONS_HEAD[] =
     "[mariabackup]\nuser=" MYSQL_LOGIN_USER "\npassword=";
 
@@ -43,11 +43,9 @@ static int new_password(const struct ocf *ocf, char password[PASSWORD_BYTES])
     unsigned char bytes[PASSWORD_BYTES - 1];
     char text[sizeof OPTIONS_HEAD + PASSWORD_BYTES + 1];
 
-    if (getrandom(bytes, sizeof bytes, 0) != sizeof bytes) {
-        ocf_reason(ocf, "cannot generate the agent's password: %s",
-                   strerror(errno));
-        return 1;
-    }
+    if (getentropy(bytes, sizeof bytes) != 0)
+        return OCF_FAIL(ocf, 1, "cannot generate the agent's password: %s",
+                        strerror(errno));
     for (size_t i = 0; i < sizeof bytes; i++)
         password[i] = classes[i % 4][bytes[i] % strlen(classes[i % 4])];
     password[sizeof bytes] = '\0';
@@ -63,25 +61,27 @@ static bool read_password(const struct ocf *ocf, char password[PASSWORD_BYTES])
     return sscanf(text + strlen(OPTIONS_HEAD), "%40s", password) == 1;
 }
 
-/* Formats one of the statements that create the account. False after the last one. */
-static bool account_step(size_t step, const char *password,
-                         char sql[STATEMENT_BYTES])
+/* Stores a new password, and adds the statements that create the account, one on each line. */
+static bool add_account(const struct ocf *ocf, bool hashed, struct buf *sql)
 {
     static const char *const hosts[] = {"localhost", "127.0.0.1", "::1"};
-    char user[64];
+    char password[PASSWORD_BYTES];
 
-    snprintf(user, sizeof user, "'%s'@'%s'", MYSQL_LOGIN_USER,
-             hosts[step / 3 % 3]);
-    if (step % 3 == 0)
-        snprintf(sql, STATEMENT_BYTES, "DROP USER IF EXISTS %s", user);
-    else if (step % 3 == 1)
-        snprintf(sql, STATEMENT_BYTES,
-                 "CREATE USER %s IDENTIFIED BY '%s' PASSWORD EXPIRE NEVER",
-                 user, password);
-    else
-        snprintf(sql, STATEMENT_BYTES,
-                 "GRANT ALL ON *.* TO %s WITH GRANT OPTION", user);
-    return step < 9;
+    if (new_password(ocf, password) != 0)
+        return false;
+    for (size_t i = 0; i < sizeof hosts / sizeof hosts[0]; i++) {
+        buf_printf(sql, "DROP USER IF EXISTS " ACCOUNT ";\n", hosts[i]);
+        buf_printf(sql,
+                   hashed ? "EXECUTE IMMEDIATE CONCAT('CREATE USER " ACCOUNT
+                            " IDENTIFIED BY PASSWORD ', QUOTE(PASSWORD('%s')), "
+                            "' PASSWORD EXPIRE NEVER');\n"
+                          : "CREATE USER " ACCOUNT
+                            " IDENTIFIED BY '%s' PASSWORD EXPIRE NEVER;\n",
+                   hosts[i], password);
+        buf_printf(sql, "GRANT ALL ON *.* TO " ACCOUNT " WITH GRANT OPTION;\n",
+                   hosts[i]);
+    }
+    return true;
 }
 
 /* --- before the server starts --- */
@@ -150,7 +150,7 @@ static const char CLONE_PACKET[] =
 
 /* The server accepts only one --init-file, so the administrator's is appended to the
  * agent's. */
-static bool append_configured(const struct ocf *ocf, FILE *out)
+static bool append_configured(const struct ocf *ocf, struct buf *sql)
 {
     char name[MYSQL_PATH_BYTES], path[MYSQL_PATH_BYTES], bytes[4096];
     struct as_user user;
@@ -165,8 +165,8 @@ static bool append_configured(const struct ocf *ocf, FILE *out)
         fd = open(name[0] == '/' ? name : path,
                   O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
     while (fd >= 0 && (len = read(fd, bytes, sizeof bytes)) > 0 &&
-           ftell(out) < INIT_FILE_BYTES)
-        fwrite(bytes, 1, (size_t)len, out);
+           sql->len < INIT_FILE_BYTES)
+        buf_bytes(sql, bytes, (size_t)len);
     as_user_end(&user);
     if (len != 0)
         ocf_reason(ocf, "init_file=%.60s: the user %.20s cannot read it: %s",
@@ -177,41 +177,29 @@ static bool append_configured(const struct ocf *ocf, FILE *out)
     return len == 0;
 }
 
-int mysql_login_note_port(const struct ocf *ocf, unsigned port)
-{
-    char text[16];
-
-    snprintf(text, sizeof text, "%u", port);
-    return mysql_paths_write(ocf, MYSQL_IN_RUN, PORT_FILE, text);
-}
-
 int mysql_login_prepare(const struct ocf *ocf)
 {
     const bool mysql = mysql_paths_has(ocf, MYSQL_IN_DATA, "mysql.ibd");
     const bool fresh = mysql_paths_has(ocf, MYSQL_IN_DATA, MYSQL_INSTALL_FRESH);
-    char password[PASSWORD_BYTES], statement[STATEMENT_BYTES], *text = NULL;
-    size_t len = 0;
-    FILE *out;
+    struct buf sql = {0};
     bool ok;
 
-    if (new_password(ocf, password) != 0)
-        return 1;
-    out = open_memstream(&text, &len);
-    if (out == NULL)
-        abort();
-    fputs("SET SESSION sql_log_bin=0;\nSET SESSION TRANSACTION READ WRITE;\n",
-          out);
+    buf_printf(&sql, "SET SESSION sql_log_bin=0;\n"
+                     "SET SESSION TRANSACTION READ WRITE;\n");
     if (mysql)
-        fprintf(out, "SET GLOBAL super_read_only=0;\n%s",
-                fresh ? SECURE_ROOT : "");
-    for (size_t i = 0; account_step(i, password, statement); i++)
-        fprintf(out, "%s;\n", statement);
+        buf_printf(&sql, "SET GLOBAL super_read_only=0;\n%s",
+                   fresh ? SECURE_ROOT : "");
+    else /* password_reuse_check rejects all passwords while transactions are read-only. */
+        buf_printf(&sql, "SET @strict=@@strict_password_validation;\n"
+                         "SET GLOBAL strict_password_validation=0;\n");
+    ok = add_account(ocf, !mysql, &sql);
     if (mysql)
-        fprintf(out, "SET GLOBAL super_read_only=1;\n%s", CLONE_PACKET);
-    ok = append_configured(ocf, out);
-    fclose(out);
-    ok = ok && mysql_paths_share(ocf, MYSQL_LOGIN_INIT, text) == 0;
-    free(text);
+        buf_printf(&sql, "SET GLOBAL super_read_only=1;\n%s", CLONE_PACKET);
+    else
+        buf_printf(&sql, "SET GLOBAL strict_password_validation=@strict;\n");
+    ok = ok && append_configured(ocf, &sql) &&
+         mysql_paths_share(ocf, MYSQL_LOGIN_INIT, buf_text(&sql)) == 0;
+    buf_free(&sql);
     return ok ? 0 : 1;
 }
 
@@ -224,7 +212,7 @@ static struct mysql_conn *open_reserved_port(const struct ocf *ocf,
     char port[16], host[MYSQL_PATH_BYTES];
     struct mysql_conn *conn;
 
-    mysql_paths_read(ocf, MYSQL_IN_RUN, PORT_FILE, port, sizeof port);
+    mysql_paths_read(ocf, MYSQL_IN_RUN, MYSQL_LOGIN_PORT, port, sizeof port);
     target.port = (unsigned)strtoul(port, NULL, 10);
     if (target.port == 0)
         return NULL;
@@ -277,26 +265,33 @@ struct mysql_conn *mysql_login_open_as_test_user(
     return conn;
 }
 
-/* Overrides the server's session defaults. */
-static bool begin_session(struct mysql_conn *conn)
+/* Overrides the server's session defaults. Returns `conn`, which may be NULL; or closes it. */
+static struct mysql_conn *begin_session(struct mysql_conn *conn,
+                                        struct mysql_conn_failure *failure)
 {
-    return mysql_conn_exec(
-               conn,
-               "SET SESSION sql_log_bin=0, sql_mode='', autocommit=1, "
-               "lock_wait_timeout=3, %s=0",
-               mysql_dialect_of(conn)->time_limit) &&
-           mysql_conn_exec(conn, "SET SESSION TRANSACTION READ WRITE");
+    if (conn == NULL ||
+        (mysql_conn_exec(conn,
+                         "SET SESSION sql_log_bin=0, sql_mode='', "
+                         "autocommit=1, lock_wait_timeout=3, %s=0",
+                         mysql_dialect_of(conn)->time_limit) &&
+         mysql_conn_exec(conn, "SET SESSION TRANSACTION READ WRITE")))
+        return conn;
+    failure->refusal = mysql_conn_is_refusal(conn) ? mysql_conn_errno(conn) : 0;
+    snprintf(failure->why, sizeof failure->why, "cannot query the server: %s",
+             mysql_conn_error(conn));
+    mysql_conn_close(conn);
+    return NULL;
 }
 
 static void restore_account(const struct ocf *ocf, struct mysql_conn *conn)
 {
-    char password[PASSWORD_BYTES], statement[STATEMENT_BYTES];
-    bool ok =
-        (read_password(ocf, password) || new_password(ocf, password) == 0) &&
-        mysql_dialect_exec(conn, mysql_dialect_of(conn)->unlock);
+    struct buf sql = {0};
+    bool ok = mysql_dialect_exec(conn, mysql_dialect_of(conn)->unlock) &&
+              add_account(ocf, false, &sql);
 
-    for (size_t i = 0; ok && account_step(i, password, statement); i++)
-        ok = mysql_conn_exec(conn, "%s", statement);
+    for (char *rest = buf_text(&sql); ok && *rest != '\0';)
+        ok = mysql_conn_exec(conn, "%s", strsep(&rest, "\n"));
+    buf_free(&sql);
     if (!ok)
         ocf_log(ocf, LOG_WARNING, "cannot create the account %s: %s",
                 MYSQL_LOGIN_USER, mysql_conn_error(conn));
@@ -309,14 +304,10 @@ struct mysql_conn *mysql_login_peek(const struct ocf *ocf, uint64_t deadline_ms)
     const struct mysql_conn_target target =
         own_target(ocf, password, deadline_ms);
     struct mysql_conn_failure failure;
-    struct mysql_conn *conn = read_password(ocf, password)
-                                  ? mysql_conn_open(&target, &failure)
-                                  : NULL;
 
-    if (conn == NULL || begin_session(conn))
-        return conn;
-    mysql_conn_close(conn);
-    return NULL;
+    if (!read_password(ocf, password))
+        return NULL;
+    return begin_session(mysql_conn_open(&target, &failure), &failure);
 }
 
 struct mysql_conn *mysql_login_open(const struct ocf *ocf, uint64_t deadline_ms,
@@ -339,17 +330,8 @@ struct mysql_conn *mysql_login_open(const struct ocf *ocf, uint64_t deadline_ms,
     if (restore)
         conn = mysql_login_open_as_test_user(ocf, target.socket, deadline_ms,
                                              failure);
-    if (conn == NULL)
-        return NULL;
-    if (!begin_session(conn)) {
-        failure->refusal =
-            mysql_conn_is_refusal(conn) ? mysql_conn_errno(conn) : 0;
-        snprintf(failure->why, sizeof failure->why,
-                 "cannot query the server: %s", mysql_conn_error(conn));
-        mysql_conn_close(conn);
-        return NULL;
-    }
-    if (restore)
+    conn = begin_session(conn, failure);
+    if (conn != NULL && restore)
         restore_account(ocf, conn);
     return conn;
 }

@@ -23,17 +23,17 @@
 
 #define MYSQL_LOGIN_USER "hotwarm.agent"
 
-/* In the run directory: mariabackup's option file with the account, and the --init-file. */
+/* In the run directory: mariabackup's option file with the account, the --init-file, and the
+ * reserved port. */
 #define MYSQL_LOGIN_OPTIONS "login.cnf"
 #define MYSQL_LOGIN_INIT "init.sql"
+#define MYSQL_LOGIN_PORT "port"
 
 /* Adds the options for the account and the reserved port. Returns the port, or 0 for none. */
 unsigned mysql_login_add_options(const struct ocf *ocf, bool mysql,
                                  struct argv *argv);
 
-/* Before a start, the first records that port, and the second writes those files for the data
- * that are now in place. Each returns 0, or fails with a reason. */
-int mysql_login_note_port(const struct ocf *ocf, unsigned port);
+/* Before a start, writes the first two files for the data in place. Returns 0, or fails with a reason. */
 int mysql_login_prepare(const struct ocf *ocf);
 
 /* On failure, returns NULL and fills in `failure`. */

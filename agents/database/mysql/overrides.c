@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <fnmatch.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <syslog.h>
@@ -13,9 +12,11 @@
 #include "agents/database/mysql/persisted.h"
 #include "agents/database/mysql/position.h"
 #include "lib/buf.h"
-#include "lib/mem.h"
 
-enum { PERSISTED_BYTES = 1024 * 1024 };
+/* Also a file in the run directory, while the agent has turned it on. */
+#define TRUST "log_bin_trust_function_creators"
+
+enum { PERSISTED_BYTES = 1024 * 1024, ID_BYTES = 16 };
 
 enum flag {
     MARIADB = 1,
@@ -26,7 +27,7 @@ enum flag {
 };
 
 static const struct override {
-    const char *name, *value;
+    const char *name, *value; /* NULL: this node's server_id */
     unsigned flags;
 } overrides[] = {
     {"read_only", "1", BOTH},
@@ -36,7 +37,10 @@ static const struct override {
     {"innodb_flush_log_at_trx_commit", "1", BOTH | SEMI | FIXED},
     /* The same for MyISAM. */
     {"flush", "1", BOTH | SEMI | FIXED},
+    /* Otherwise port checks from a node would get its replication blocked. */
+    {"max_connect_errors", "4294967295", BOTH | FIXED},
 
+    {"server_id", NULL, MARIADB}, /* changes with the role */
     {"skip_slave_start", "1", MARIADB},
     {"slave_skip_errors", "OFF", MARIADB},
     {"log_slave_updates", "1", MARIADB},
@@ -52,6 +56,7 @@ static const struct override {
     /* Since 11.4, a standby would otherwise never purge its binary logs. */
     {"loose_slave_connections_needed_for_purge", "0", MARIADB},
 
+    {"server_id", NULL, MYSQL | FIXED},
     {"super_read_only", "1", MYSQL},
     {"skip_replica_start", "1", MYSQL},
     {"replica_skip_errors", "OFF", MYSQL},
@@ -75,24 +80,13 @@ static const struct override {
     {"rpl_semi_sync_source_timeout", "4294967295", MYSQL | FIXED}};
 
 enum { OVERRIDES = sizeof overrides / sizeof overrides[0] };
+_Static_assert(OVERRIDES <= 64, "each needs a bit");
 
 /* What the agent sets elsewhere, and the old names, which MySQL persists too. */
-static const char *const other_names[] = {"server_id",
-                                          "report_host",
-                                          "port",
-                                          "bind_address",
-                                          "socket",
-                                          "pid_file",
-                                          "datadir",
-                                          "init_file",
-                                          "admin_port",
-                                          "offline_mode",
-                                          "rpl_semi_sync_*",
-                                          "skip_slave_start",
-                                          "slave_skip_errors",
-                                          "log_slave_updates",
-                                          "slave_preserve_commit_order",
-                                          NULL};
+static const char OTHER_NAMES[] =
+    "@(report_host|port|bind_address|socket|pid_file|datadir|init_file|"
+    "admin_port|offline_mode|rpl_semi_sync_*|skip_slave_start|"
+    "slave_skip_errors|log_slave_updates|slave_preserve_commit_order)";
 
 static bool applies(const struct ocf *ocf, const struct override *override,
                     bool mysql)
@@ -101,29 +95,29 @@ static bool applies(const struct ocf *ocf, const struct override *override,
            ((override->flags & SEMI) == 0 || mysql_param_is_semi(ocf));
 }
 
-static unsigned server_id(const struct database *database)
+static const char *value_of(const struct database *database, size_t i,
+                            char id[ID_BYTES])
 {
-    return MYSQL_GTID_STANDBY_ID + MYSQL_GTID_NODE(database->self_id);
-}
-
-/* The prefixes loose- and skip- need the dashes. */
-static void add_option(const struct override *override, struct argv *argv)
-{
-    argv_add(argv, "--%s=%s", override->name, override->value);
-    for (char *at = argv->words[argv->count - 1]; *at != '='; at++) {
-        if (*at == '_')
-            *at = '-';
-    }
+    snprintf(id, ID_BYTES, "%u",
+             MYSQL_GTID_STANDBY_ID + MYSQL_GTID_NODE(database->self_id));
+    return overrides[i].value != NULL ? overrides[i].value : id;
 }
 
 void mysql_overrides_add(const struct database *database, bool mysql,
                          struct argv *argv)
 {
+    char id[ID_BYTES];
+
     for (size_t i = 0; i < OVERRIDES; i++) {
-        if (applies(database->ocf, &overrides[i], mysql))
-            add_option(&overrides[i], argv);
+        if (!applies(database->ocf, &overrides[i], mysql))
+            continue;
+        argv_add(argv, "--%s=%s", overrides[i].name, value_of(database, i, id));
+        /* The prefixes loose- and skip- need the dashes. */
+        for (char *at = argv->words[argv->count - 1]; *at != '='; at++) {
+            if (*at == '_')
+                *at = '-';
+        }
     }
-    argv_add(argv, "--server-id=%u", server_id(database));
 }
 
 /* --- SET PERSIST --- */
@@ -131,13 +125,11 @@ void mysql_overrides_add(const struct database *database, bool mysql,
 static bool is_overridden(const char *name, const void *context)
 {
     const struct ocf *ocf = context;
-    bool found = false;
+    bool found = fnmatch(OTHER_NAMES, name, FNM_CASEFOLD | FNM_EXTMATCH) == 0;
 
     for (size_t i = 0; !found && i < OVERRIDES; i++)
         found = applies(ocf, &overrides[i], true) &&
                 strcasecmp(name, overrides[i].name) == 0;
-    for (size_t i = 0; !found && other_names[i] != NULL; i++)
-        found = fnmatch(other_names[i], name, FNM_CASEFOLD) == 0;
     if (found)
         ocf_log(ocf, LOG_WARNING,
                 "removing the persisted value of %s: the agent sets it", name);
@@ -146,78 +138,77 @@ static bool is_overridden(const char *name, const void *context)
 
 int mysql_overrides_unpersist(const struct ocf *ocf)
 {
-    char *text;
-    int rc = 0;
+    static char text[PERSISTED_BYTES];
 
     if (!mysql_paths_has(ocf, MYSQL_IN_DATA, MYSQL_PERSISTED_FILE))
         return 0;
-    text = mem_calloc(1, PERSISTED_BYTES);
     errno = 0;
     if (!mysql_paths_read(ocf, MYSQL_IN_DATA, MYSQL_PERSISTED_FILE, text,
                           PERSISTED_BYTES) ||
-        strlen(text) == PERSISTED_BYTES - 1) {
-        ocf_reason(ocf, "cannot read %.50s/" MYSQL_PERSISTED_FILE ": %s",
-                   mysql_paths_datadir(ocf),
-                   strerror(errno != 0 ? errno : EFBIG));
-        rc = 1;
-    } else if (mysql_persisted_remove(text, is_overridden, ocf) > 0) {
-        rc = mysql_paths_write(ocf, MYSQL_IN_DATA, MYSQL_PERSISTED_FILE, text);
-    }
-    free(text);
-    return rc;
+        strlen(text) == PERSISTED_BYTES - 1)
+        return OCF_FAIL(
+            ocf, 1, "cannot read %.50s/" MYSQL_PERSISTED_FILE ": %s",
+            mysql_paths_datadir(ocf), strerror(errno != 0 ? errno : EFBIG));
+    return mysql_persisted_remove(text, is_overridden, ocf) > 0 &&
+           mysql_paths_write(ocf, MYSQL_IN_DATA, MYSQL_PERSISTED_FILE, text) !=
+               0;
 }
 
 /* --- SET GLOBAL --- */
 
-/* Adds a column, which is 1 if the variable has another value. Flags read as 1 or as ON. */
-static void add_test(const char *name, const char *value, struct buf *query)
-{
-    buf_printf(query, "%s CONCAT(@@GLOBAL.%s) NOT IN ('%s', '%s') AS `%s`",
-               query->len > 0 ? "," : "SELECT", name, value,
-               strcmp(value, "1") == 0 ? "ON" : value, name);
-}
-
-static void reset(const struct ocf *ocf, struct mysql_conn *conn,
-                  const struct override *override)
-{
-    if (mysql_conn_exec(conn, "SET GLOBAL %s=%s", override->name,
-                        override->value))
-        ocf_log(ocf, LOG_WARNING,
-                "%s was reset to %s, as replication and failover require",
-                override->name, override->value);
-    else
-        ocf_log(ocf, LOG_WARNING, "cannot reset %s to %s: %s", override->name,
-                override->value, mysql_conn_error(conn));
-}
-
 void mysql_overrides_restore(const struct database *database,
                              struct mysql_conn *conn)
 {
-    const bool mysql = !mysql_conn_is_mariadb(conn);
-    struct override fixed[OVERRIDES + 1];
-    bool changed[OVERRIDES + 1], answered;
-    struct buf query = {0};
-    size_t count = 0;
-    char id[16];
+    const struct ocf *ocf = database->ocf;
+    struct buf bits = {0};
+    char id[ID_BYTES];
+    uint64_t changed;
 
     for (size_t i = 0; i < OVERRIDES; i++) {
+        const char *value = value_of(database, i, id);
+
+        /* Flags read as 1 or as ON. */
         if ((overrides[i].flags & FIXED) != 0 &&
-            applies(database->ocf, &overrides[i], mysql))
-            fixed[count++] = overrides[i];
+            applies(ocf, &overrides[i], !mysql_conn_is_mariadb(conn)))
+            buf_printf(&bits, "|(CONCAT(@@GLOBAL.%s) NOT IN ('%s','%s'))<<%zu",
+                       overrides[i].name, value,
+                       strcmp(value, "1") == 0 ? "ON" : value, i);
     }
-    /* MariaDB's changes with its role. */
-    snprintf(id, sizeof id, "%u", server_id(database));
-    if (mysql)
-        fixed[count++] = (struct override){.name = "server_id", .value = id};
-    for (size_t i = 0; i < count; i++)
-        add_test(fixed[i].name, fixed[i].value, &query);
-    answered =
-        mysql_conn_exec(conn, "%.*s", (int)query.len, (char *)query.data);
-    buf_free(&query);
-    for (size_t i = 0; i < count; i++)
-        changed[i] = answered && mysql_conn_number(conn, fixed[i].name) != 0;
-    for (size_t i = 0; i < count; i++) {
-        if (changed[i])
-            reset(database->ocf, conn, &fixed[i]);
+    changed = mysql_conn_count(conn, "SELECT 0%s", buf_text(&bits));
+    buf_free(&bits);
+    for (size_t i = 0; i < OVERRIDES; i++) {
+        const char *name = overrides[i].name,
+                   *value = value_of(database, i, id);
+
+        if ((changed >> i & 1) == 0)
+            continue;
+        if (mysql_conn_exec(conn, "SET GLOBAL %s=%s", name, value))
+            ocf_log(ocf, LOG_WARNING,
+                    "%s was reset to %s, as replication and failover require",
+                    name, value);
+        else
+            ocf_log(ocf, LOG_WARNING, "cannot reset %s to %s: %s", name, value,
+                    mysql_conn_error(conn));
     }
+}
+
+void mysql_overrides_trust(const struct ocf *ocf, struct mysql_conn *conn,
+                           bool writable)
+{
+    char value[MYSQL_PATH_BYTES];
+
+    if (!writable && mysql_conn_count(conn, "SELECT NOT @@" TRUST) == 1 &&
+        mysql_paths_write(ocf, MYSQL_IN_RUN, TRUST, "") == 0)
+        mysql_conn_exec(conn, "SET GLOBAL " TRUST "=1");
+    /* The administrator may have configured or persisted it meanwhile. */
+    if (writable && mysql_paths_has(ocf, MYSQL_IN_RUN, TRUST) &&
+        mysql_conn_exec(
+            conn,
+            "SET GLOBAL " TRUST
+            "=COALESCE(/*!80000 (SELECT variable_value='ON' "
+            "FROM performance_schema.persisted_variables WHERE "
+            "variable_name='" TRUST "'), */ %s IN ('','1','ON','TRUE'))",
+            mysql_conn_quote(
+                conn, mysql_paths_option(ocf, TRUST, value) ? value : "0")))
+        mysql_paths_remove(ocf, MYSQL_IN_RUN, TRUST);
 }

@@ -26,4 +26,9 @@ int mysql_overrides_unpersist(const struct ocf *ocf);
 void mysql_overrides_restore(const struct database *database,
                              struct mysql_conn *conn);
 
+/* A standby must apply the functions and triggers that its primary has accepted, so it trusts their
+ * creators (log_bin_trust_function_creators). A writable server gets its own setting back. */
+void mysql_overrides_trust(const struct ocf *ocf, struct mysql_conn *conn,
+                           bool writable);
+
 #endif

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "agents/database/mysql/account.h"
 #include "agents/database/mysql/adoption.h"
@@ -15,6 +16,7 @@
 #include "agents/database/mysql/listeners.h"
 #include "agents/database/mysql/login.h"
 #include "agents/database/mysql/old_notes.h"
+#include "agents/database/mysql/overrides.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/start.h"
 #include "agents/database/support/startup.h"
@@ -31,8 +33,8 @@ int mysql_session_fail(const struct mysql_session *session, const char *what)
     if (mysql_conn_errno(session->conn) == MYSQL_LOCK_TIMEOUT)
         return database_trouble(session->database, "%s: %s", what,
                                 mysql_conn_error(session->conn));
-    ocf_reason(session->ocf, "%s: %s", what, mysql_conn_error(session->conn));
-    return 1;
+    return OCF_FAIL(session->ocf, 1, "%s: %s", what,
+                    mysql_conn_error(session->conn));
 }
 
 /* The steps that need a running server, once after each start. */
@@ -42,6 +44,7 @@ static int finish_start(struct mysql_session *session)
     const struct ocf *ocf = session->ocf;
     struct mysql_conn *conn = session->conn;
 
+    mysql_overrides_trust(ocf, conn, false);
     /* The password comes early: no data are changed on a server whose start cannot finish. */
     return mysql_paths_remove(ocf, MYSQL_IN_DATA, MYSQL_INSTALL_FRESH) != 0 ||
            mysql_account_password(ocf, conn) == NULL ||
@@ -55,15 +58,13 @@ static int finish_start(struct mysql_session *session)
            mysql_start_done(ocf) != 0;
 }
 
-/* Returns 0 when connected. *loading: EBUSY means that the server is still starting. */
-static int try_connect(struct mysql_session *session, bool *loading)
+int mysql_session_connect(struct mysql_session *session)
 {
     const struct database *database = session->database;
     bool starting = mysql_start_is_pending(session->ocf);
     uint64_t attempt_ms = ocf_now_ms() + CONNECT_MS;
     struct mysql_conn_failure failure;
 
-    *loading = false;
     if (session->conn == NULL)
         session->conn =
             mysql_login_open(session->ocf,
@@ -80,18 +81,9 @@ static int try_connect(struct mysql_session *session, bool *loading)
     }
     if (failure.refusal != 0)
         return database_trouble(database, "%s", failure.why);
-    *loading = starting && !failure.hopeless;
-    if (*loading)
+    if (starting && !failure.hopeless)
         return database_trouble(database, "%s", STARTING);
-    ocf_reason(session->ocf, "%s", failure.why);
-    return 1;
-}
-
-int mysql_session_connect(struct mysql_session *session)
-{
-    bool loading;
-
-    return try_connect(session, &loading);
+    return OCF_FAIL(session->ocf, 1, "%s", failure.why);
 }
 
 bool mysql_session_answers(void *context, uint64_t until_ms)
@@ -115,11 +107,13 @@ struct attempt {
 static enum startup_state probe(void *context, char why[DRIVER_TROUBLE_BYTES])
 {
     struct attempt *attempt = context;
-    bool loading;
+    const char *trouble = attempt->session->database->trouble;
 
-    attempt->rc = try_connect(attempt->session, &loading);
+    attempt->rc = mysql_session_connect(attempt->session);
     snprintf(why, DRIVER_TROUBLE_BYTES, "%s", STARTING);
-    return loading ? STARTUP_LOADING : STARTUP_READY;
+    return attempt->rc == EBUSY && strcmp(trouble, STARTING) == 0
+               ? STARTUP_LOADING
+               : STARTUP_READY;
 }
 
 int mysql_session_await(struct mysql_session *session)

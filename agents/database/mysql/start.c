@@ -7,7 +7,6 @@
 #include <pwd.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -24,7 +23,6 @@
 #include "agents/database/mysql/overrides.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
-#include "agents/database/mysql/position.h"
 #include "agents/database/mysql/socket.h"
 #include "agents/database/mysql/tail.h"
 #include "agents/database/mysql/user.h"
@@ -43,12 +41,6 @@ static const char CUTS[] = "tail-cut", MAY_CUT[] = "tail-needed";
 
 /* --- checks --- */
 
-static bool is_off(const char *value)
-{
-    return strcmp(value, "0") == 0 || strcasecmp(value, "OFF") == 0 ||
-           strcasecmp(value, "FALSE") == 0;
-}
-
 /* Only for data that are new to the cluster: an upgrade must not stop a server that ran. */
 static int check_settings(const struct ocf *ocf, const char *datadir)
 {
@@ -64,18 +56,18 @@ static int check_settings(const struct ocf *ocf, const char *datadir)
     if (smallfile_exists(&data, MYSQL_JOINED))
         return OCF_SUCCESS;
     for (size_t i = 0; i < sizeof refused / sizeof refused[0]; i++) {
-        if (mysql_paths_option(ocf, refused[i].name, value) && !is_off(value)) {
-            /* Its replicas still lack those writes after the setting is removed. */
-            if (strncmp(refused[i].name, "binlog_", 7) == 0 &&
-                smallfile_exists(&data, "mysql") &&
-                smallfile_write(&data, MYSQL_UNLOGGED, "") != 0)
-                return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
-                                "cannot write %s in %.80s", MYSQL_UNLOGGED,
-                                datadir);
-            return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
-                            "remove %s from the server's configuration: %s",
-                            refused[i].name, refused[i].why);
-        }
+        if (!mysql_paths_option(ocf, refused[i].name, value) ||
+            fnmatch("@(0|OFF|FALSE)", value, FNM_CASEFOLD | FNM_EXTMATCH) == 0)
+            continue;
+        /* Its replicas still lack those writes after the setting is removed. */
+        if (strncmp(refused[i].name, "binlog_", 7) == 0 &&
+            smallfile_exists(&data, "mysql") &&
+            smallfile_write(&data, MYSQL_UNLOGGED, "") != 0)
+            return OCF_FAIL(ocf, OCF_ERR_INSTALLED, "cannot write %s in %.80s",
+                            MYSQL_UNLOGGED, datadir);
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "remove %s from the server's configuration: %s",
+                        refused[i].name, refused[i].why);
     }
     return OCF_SUCCESS;
 }
@@ -113,30 +105,23 @@ static int check_server(const struct ocf *ocf, bool *mysql)
     return OCF_FAIL(ocf, OCF_ERR_INSTALLED, "%s", too_old);
 }
 
-static int check_config(const struct ocf *ocf)
+static int check(const struct ocf *ocf, char datadir[MYSQL_PATH_BYTES],
+                 bool *mysql)
 {
     const char *path = ocf_text(ocf, MYSQL_CONFIG), *why;
-    int error = *path != '\0' ? try_access(ocf, path, R_OK) : 0;
+    int error, code = check_server(ocf, mysql);
 
+    if (code != OCF_SUCCESS)
+        return code;
+    error = *path != '\0' ? try_access(ocf, path, R_OK) : 0;
     if (error != 0)
         return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
                         "config=\"%.60s\": %s (for the user %.20s)", path,
                         result_text(error), ocf_text(ocf, MYSQL_USER));
     why = mysql_config_read(ocf, MYSQL_CONFIG_ASK_MS)->error;
-    if (*why == '\0')
-        return OCF_SUCCESS;
-    return OCF_FAIL(ocf, OCF_ERR_GENERIC, "the option files: %s", why);
-}
-
-static int check(const struct ocf *ocf, char datadir[MYSQL_PATH_BYTES],
-                 bool *mysql)
-{
-    int code = check_server(ocf, mysql);
-
-    if (code == OCF_SUCCESS)
-        code = check_config(ocf);
-    if (code == OCF_SUCCESS)
-        code = mysql_paths_choose_datadir(ocf, datadir);
+    if (*why != '\0')
+        return OCF_FAIL(ocf, OCF_ERR_GENERIC, "the option files: %s", why);
+    code = mysql_paths_choose_datadir(ocf, datadir);
     return code == OCF_SUCCESS ? check_settings(ocf, datadir) : code;
 }
 
@@ -167,27 +152,22 @@ static void make_directory_of(const struct ocf *ocf, const char *file,
         startup_make_directory(ocf, directory, ocf_text(ocf, MYSQL_USER), 0755);
 }
 
-static bool is_configured(const struct ocf *ocf, const char *option)
-{
-    char value[MYSQL_PATH_BYTES];
-
-    return mysql_paths_option(ocf, option, value);
-}
-
 /* --- the options --- */
 
 static void add_replication_options(const struct database *database, bool mysql,
                                     bool cut, struct argv *argv)
 {
     const struct ocf *ocf = database->ocf;
+    char value[MYSQL_PATH_BYTES];
 
     mysql_overrides_add(database, mysql, argv);
     argv_add(argv, "--report-host=%s", database->self);
-    if (!is_configured(ocf, "log[-_]bin"))
+    if (!mysql_paths_option(ocf, "log[-_]bin", value))
         argv_add(argv, "--log-bin=binlog");
     /* A single thread flushes each commit separately, while the primary flushes them in
      * groups, so the standby would fall behind. */
-    if (!is_configured(ocf, "(slave|replica)[-_]parallel[-_](threads|workers)"))
+    if (!mysql_paths_option(
+            ocf, "(slave|replica)[-_]parallel[-_](threads|workers)", value))
         argv_add(argv, "%s",
                  mysql ? "--replica-parallel-workers=8"
                        : "--slave-parallel-threads=8");
@@ -246,7 +226,7 @@ static int roll_back_prepared(const struct ocf *ocf, const struct argv *server)
 
 /* Called when hotwarm-program runs, but the server does not yet. */
 static int prepare_data(const struct ocf *ocf, bool mysql, bool replaced,
-                        const struct argv *server, unsigned port)
+                        const struct argv *server)
 {
     /* This also completes an interrupted swap of the data. */
     int code = mysql_copy_clean_up(ocf);
@@ -259,13 +239,11 @@ static int prepare_data(const struct ocf *ocf, bool mysql, bool replaced,
     if (code == OCF_SUCCESS && !mysql && mysql_start_is_pending(ocf) &&
         (replaced || mysql_copy_is_new(ocf)))
         code = roll_back_prepared(ocf, server);
-    if (code != OCF_SUCCESS)
-        return code;
     /* Each start gets a new UUID: see position.h. */
-    if (mysql && mysql_paths_remove(ocf, MYSQL_IN_DATA, "auto.cnf") != 0)
-        return OCF_ERR_GENERIC;
-    return mysql_login_note_port(ocf, port) == 0 ? OCF_SUCCESS
-                                                 : OCF_ERR_GENERIC;
+    if (code == OCF_SUCCESS && mysql &&
+        mysql_paths_remove(ocf, MYSQL_IN_DATA, "auto.cnf") != 0)
+        code = OCF_ERR_GENERIC;
+    return code;
 }
 
 int mysql_start_launch(const struct ocf *ocf)
@@ -291,29 +269,6 @@ int mysql_start_done(const struct ocf *ocf)
     return mysql_paths_remove(ocf, MYSQL_IN_RUN, STARTING);
 }
 
-/* The server refuses to start if it finds that the cut is unsafe, so a cut is tried once. */
-static enum mysql_tail decide_on_tail(const struct database *database,
-                                      const char *datadir)
-{
-    const struct ocf *ocf = database->ocf;
-
-    return mysql_start_is_pending(ocf) &&
-                   mysql_paths_has(ocf, MYSQL_IN_RUN, CUTS)
-               ? MYSQL_TAIL_STAYS
-               : mysql_tail_cut(database, datadir);
-}
-
-/* After a boot, the run directory exists only once hotwarm-program runs. */
-static int note_decision(const struct ocf *ocf, enum mysql_tail tail)
-{
-    return mysql_paths_write(ocf, MYSQL_IN_RUN, CUTS,
-                             tail == MYSQL_TAIL_KEPT ? "" : NULL) == 0 &&
-                   mysql_paths_write(ocf, MYSQL_IN_RUN, MAY_CUT,
-                                     tail == MYSQL_TAIL_NEEDED ? "" : NULL) == 0
-               ? OCF_SUCCESS
-               : OCF_ERR_GENERIC;
-}
-
 int mysql_start_server(const struct database *database, bool replaced)
 {
     struct argv argv = {0};
@@ -324,9 +279,9 @@ int mysql_start_server(const struct database *database, bool replaced)
                               .scored = true,
                               .idle = true};
     char datadir[MYSQL_PATH_BYTES], socket[MYSQL_PATH_BYTES];
-    enum mysql_tail tail;
+    enum mysql_tail tail = MYSQL_TAIL_STAYS;
     bool mysql = false;
-    unsigned port;
+    char port[16];
     int code = check(ocf, datadir, &mysql);
 
     if (code == OCF_SUCCESS && disk_refuse(ocf, datadir, mysql_user_id(ocf)))
@@ -334,7 +289,10 @@ int mysql_start_server(const struct database *database, bool replaced)
     if (code != OCF_SUCCESS)
         return code;
     mysql_old_notes_hand_over(ocf, datadir);
-    tail = decide_on_tail(database, datadir);
+    /* The server refuses to start if it finds that the cut is unsafe, so a cut is tried once. */
+    if (!mysql_start_is_pending(ocf) ||
+        !mysql_paths_has(ocf, MYSQL_IN_RUN, CUTS))
+        tail = mysql_tail_cut(database, datadir);
     mysql_socket_find(ocf, socket);
     make_directory_of(ocf, socket, false);
     make_directory_of(ocf, ocf_text(ocf, MYSQL_SOCKET), true);
@@ -346,16 +304,21 @@ int mysql_start_server(const struct database *database, bool replaced)
     }
     argv_add(&argv, "--datadir=%s", datadir);
     add_replication_options(database, mysql, tail == MYSQL_TAIL_KEPT, &argv);
-    port = mysql_login_add_options(ocf, mysql, &argv);
+    snprintf(port, sizeof port, "%u",
+             mysql_login_add_options(ocf, mysql, &argv));
     program.argv = (const char *const *)argv.words;
     code = program_start(ocf, &program);
-    if (code == OCF_SUCCESS)
-        code = note_decision(ocf, tail);
+    /* After a boot, the run directory exists only once hotwarm-program runs. */
     if (code == OCF_SUCCESS &&
-        mysql_paths_write(ocf, MYSQL_IN_RUN, "datadir", datadir) != 0)
+        (mysql_paths_write(ocf, MYSQL_IN_RUN, CUTS,
+                           tail == MYSQL_TAIL_KEPT ? "" : NULL) != 0 ||
+         mysql_paths_write(ocf, MYSQL_IN_RUN, MAY_CUT,
+                           tail == MYSQL_TAIL_NEEDED ? "" : NULL) != 0 ||
+         mysql_paths_write(ocf, MYSQL_IN_RUN, "datadir", datadir) != 0 ||
+         mysql_paths_write(ocf, MYSQL_IN_RUN, MYSQL_LOGIN_PORT, port) != 0))
         code = OCF_ERR_GENERIC;
     if (code == OCF_SUCCESS)
-        code = prepare_data(ocf, mysql, replaced, &argv, port);
+        code = prepare_data(ocf, mysql, replaced, &argv);
     argv_free(&argv);
     return code == OCF_SUCCESS ? mysql_start_launch(ocf) : code;
 }

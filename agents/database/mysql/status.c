@@ -25,20 +25,19 @@
 #include "agents/database/support/disk.h"
 #include "agents/database/support/route.h"
 
-enum { BLOCKED_S = 10, ACCESS_DENIED = 1045 };
+enum { BLOCKED_S = 10, ERROR_BYTES = 1024 };
+enum { ACCESS_DENIED = 1045, DENIED_BY_PLUGIN = 1698 };
 
 /* Whether the SQL thread's error is transient: a full disk or a lock. */
-static bool is_transient(struct mysql_conn *conn)
+static bool is_transient(uint64_t error, const char *text)
 {
     static const unsigned transient[] = {3, 20, 1021, 1026, 1114, 1205, 1213};
-    uint64_t error = mysql_conn_number(conn, "Last_SQL_Errno");
 
     for (size_t i = 0; i < sizeof transient / sizeof transient[0]; i++) {
         if (error == transient[i])
             return true;
     }
-    return strstr(mysql_conn_text(conn, "Last_SQL_Error"), "No space left") !=
-           NULL;
+    return strstr(text, "No space left") != NULL;
 }
 
 /* A standby that is not connected to its source cannot count the transactions it lacks. */
@@ -59,7 +58,8 @@ static void add_lag(const char *self, const struct mysql_conn *conn,
 }
 
 static void diagnose(const struct ocf *ocf, struct mysql_conn *conn,
-                     uint64_t behind_s, struct driver_status *status)
+                     const char *sql_error, uint64_t behind_s,
+                     struct driver_status *status)
 {
     const char *filter = mysql_source_filter(conn),
                *error = mysql_conn_text(conn, "Last_IO_Error");
@@ -74,8 +74,7 @@ static void diagnose(const struct ocf *ocf, struct mysql_conn *conn,
                  filter, mariadb ? "SET GLOBAL " : "CHANGE REPLICATION FILTER ",
                  filter, mariadb ? "=''" : "=()");
     else if (mysql_conn_number(conn, "Last_SQL_Errno") != 0)
-        snprintf(text, size, "cannot apply a transaction: %s",
-                 mysql_conn_text(conn, "Last_SQL_Error"));
+        snprintf(text, size, "cannot apply a transaction: %.225s", sql_error);
     else if (!mysql_source_runs(conn, "IO") && *error != '\0')
         snprintf(text, size, "%s", error);
     else if (status->stopped)
@@ -104,67 +103,72 @@ static void diagnose(const struct ocf *ocf, struct mysql_conn *conn,
                      : "Waiting for a client's row lock");
 }
 
-/* MySQL's coordinator says only that a worker has failed. */
-static void note_refusal(const struct ocf *ocf, struct mysql_conn *conn,
-                         const char *error)
+/* As mysql_source_query, with the SQL thread's error. MySQL's says only that a worker has failed, and
+ * the worker's begins with a long position. */
+static bool query_source(struct mysql_conn *conn, char error[ERROR_BYTES])
 {
-    if (mysql_paths_has(ocf, MYSQL_IN_RUN, MYSQL_REFUSAL))
-        return;
-    if (!mysql_conn_is_mariadb(conn) &&
-        mysql_conn_exec(
-            conn, "SELECT MAX(LAST_ERROR_MESSAGE) AS text FROM "
-                  "performance_schema.replication_applier_status_by_worker") &&
-        *mysql_conn_text(conn, "text") != '\0')
-        error = mysql_conn_text(conn, "text");
-    ocf_log(ocf, LOG_WARNING, "replication cannot continue: %s", error);
-    mysql_paths_write(ocf, MYSQL_IN_RUN, MYSQL_REFUSAL, error);
+    bool ok = mysql_source_query(conn);
+
+    snprintf(error, ERROR_BYTES, "%s", mysql_conn_text(conn, "Last_SQL_Error"));
+    if (*error == '\0' || mysql_conn_is_mariadb(conn))
+        return ok;
+    mysql_conn_exec(
+        conn,
+        "SELECT REGEXP_REPLACE(last_error_message, '^Worker[^;]*; ', '') AS "
+        "text FROM performance_schema.replication_applier_status_by_worker "
+        "WHERE last_error_number>0 ORDER BY last_error_timestamp");
+    if (*mysql_conn_text(conn, "text") != '\0')
+        snprintf(error, ERROR_BYTES, "%s", mysql_conn_text(conn, "text"));
+    return mysql_source_query(conn);
 }
 
 static void read_replication(const struct database *database,
-                             struct mysql_conn *conn,
+                             struct mysql_conn *conn, const char *sql_error,
                              struct driver_status *status,
                              struct tally_lags *lags)
 {
     const struct mysql_dialect *dialect = mysql_dialect_of(conn);
-    const char *behind;
+    const char *behind = mysql_conn_text(conn, dialect->behind_s);
+    const uint64_t sql_errno = mysql_conn_number(conn, "Last_SQL_Errno");
+    const uint64_t io_errno = mysql_conn_number(conn, "Last_IO_Errno");
+    const bool io_stopped = mysql_source_is_stopped(conn, "IO");
     char host[NODES_NAME_BYTES];
-    bool sql_failed, io_stopped;
 
     if (*mysql_source_host(conn) == '\0')
         return;
     snprintf(host, sizeof host, "%s", mysql_source_host(conn));
     snprintf(status->source, sizeof status->source, "%s",
              database_node(database, host));
-    sql_failed = mysql_conn_number(conn, "Last_SQL_Errno") != 0;
-    io_stopped = mysql_source_is_stopped(conn, "IO");
     /* A transaction that can never be applied also means that the histories have diverged. */
-    status->refused =
-        mysql_conn_number(conn, "Last_IO_Errno") == dialect->diverged_errno ||
-        (sql_failed && !is_transient(conn));
+    status->refused = io_errno == dialect->diverged_errno ||
+                      (sql_errno != 0 && !is_transient(sql_errno, sql_error));
     /* Starting again also gives the server the current password. */
     status->stopped =
         !status->refused &&
-        (io_stopped ||
-         mysql_conn_number(conn, "Last_IO_Errno") == ACCESS_DENIED ||
-         (!sql_failed && mysql_source_is_stopped(conn, "SQL")));
-    behind = mysql_conn_text(conn, dialect->behind_s);
+        (io_stopped || io_errno == ACCESS_DENIED ||
+         io_errno == DENIED_BY_PLUGIN ||
+         (sql_errno == 0 && mysql_source_is_stopped(conn, "SQL")));
     add_lag(database->self, conn, &status->position, behind, lags);
-    diagnose(database->ocf, conn, strtoull(behind, NULL, 10), status);
-    if (status->refused)
-        note_refusal(database->ocf, conn, status->trouble);
-    else if (status->trouble[0] == '\0')
+    diagnose(database->ocf, conn, sql_error, strtoull(behind, NULL, 10),
+             status);
+    if (status->refused &&
+        !mysql_paths_has(database->ocf, MYSQL_IN_RUN, MYSQL_REFUSAL)) {
+        ocf_log(database->ocf, LOG_WARNING, "replication cannot continue: %s",
+                status->trouble);
+        mysql_paths_write(database->ocf, MYSQL_IN_RUN, MYSQL_REFUSAL,
+                          status->trouble);
+    }
+    if (status->trouble[0] == '\0')
         mysql_paths_remove(database->ocf, MYSQL_IN_RUN, MYSQL_REFUSAL);
     route_check_source(database, host, status);
     /* If the IO thread is stopped too, MariaDB would delete the relay log. */
-    if (sql_failed && !status->refused && !io_stopped)
+    if (sql_errno != 0 && !status->refused && !io_stopped)
         mysql_conn_exec(conn, "START %s SQL_THREAD", dialect->standby);
     /* A change of nosync takes effect with a new connection. */
-    if (status->trouble[0] == '\0' &&
-        mysql_conn_exec(
-            conn, "SELECT @@rpl_semi_sync_%s_enabled<>%d AS differs",
-            dialect->standby,
-            mysql_param_acknowledges(database->ocf, database->self)))
-        status->stopped = mysql_conn_number(conn, "differs") != 0;
+    if (status->trouble[0] == '\0')
+        status->stopped = mysql_conn_count(
+            conn, "SELECT @@rpl_semi_sync_%s_enabled<>%d", dialect->standby,
+            mysql_param_acknowledges(database->ocf, database->self));
 }
 
 /* Counts the standbys that acknowledge, and finds the longest wait of a client. */
@@ -172,7 +176,6 @@ static void read_acks(struct mysql_session *session,
                       struct driver_status *status)
 {
     struct mysql_conn *conn = session->conn;
-    uint64_t waiting = 0;
 
     /* Semi-sync is off: see set_sync in driver.c. */
     if (status->acks == 0) {
@@ -186,15 +189,10 @@ static void read_acks(struct mysql_session *session,
                          session->dialect->primary, session->dialect->primary))
         return;
     status->ackers = (unsigned)mysql_conn_number(conn, "Value");
-    if (mysql_conn_next(conn))
-        waiting = mysql_conn_number(conn, "Value");
-    if (waiting > 0 &&
-        mysql_conn_exec(
-            conn,
-            "SELECT MAX(%s) AS ms FROM information_schema.processlist "
-            "WHERE state LIKE 'Waiting for semi-sync ACK%%'",
-            session->dialect->waits_ms))
-        status->waits_ms = mysql_conn_number(conn, "ms");
+    if (mysql_conn_next(conn) && mysql_conn_number(conn, "Value") > 0)
+        status->waits_ms = mysql_conn_count(
+            conn, "SELECT MAX(%s) FROM information_schema.processlist WHERE %s",
+            session->dialect->waits_ms, MYSQL_CLIENTS_WAITING);
     if (status->waits_ms < DRIVER_PATIENCE_MS || status->ackers == 0)
         return;
     /* The probe is DDL, after which the server could not cut off the waiting commits. */
@@ -240,13 +238,11 @@ static void check_binlog_reset(const struct ocf *ocf, struct mysql_conn *conn,
  * If a write keeps it from being locked, it counts as writable. */
 static bool read_state(struct mysql_conn *conn)
 {
-    const char *lock = mysql_dialect_of(conn)->lock;
-
     if (!mysql_dialect_state(conn))
         return false;
-    if (lock == NULL || mysql_conn_number(conn, "is_unlocked") == 0)
+    if (mysql_conn_number(conn, "is_unlocked") == 0)
         return true;
-    mysql_dialect_exec(conn, lock);
+    mysql_dialect_exec(conn, mysql_dialect_of(conn)->lock);
     return mysql_dialect_state(conn);
 }
 
@@ -276,6 +272,7 @@ int mysql_status_read(struct mysql_session *session,
 {
     const struct ocf *ocf = session->ocf;
     struct mysql_conn *conn = session->conn;
+    char sql_error[ERROR_BYTES];
     int rc;
 
     assert(conn != NULL);
@@ -288,13 +285,12 @@ int mysql_status_read(struct mysql_session *session,
         return rc;
     status->writable = mysql_conn_number(conn, "is_read_only") == 0;
     status->acks = (unsigned)mysql_conn_number(conn, "acks");
-    if (!mysql_dialect_position(conn, &status->position)) {
-        ocf_reason(ocf, "%s (%.60s)", session->dialect->position_error,
-                   mysql_conn_text(conn, "all_gtids"));
-        return 1;
-    }
+    if (!mysql_dialect_position(conn, &status->position))
+        return OCF_FAIL(ocf, 1, "%s (%.60s)", session->dialect->position_error,
+                        mysql_conn_text(conn, "all_gtids"));
     if (status->writable) {
         find_half_lock(conn, status);
+        mysql_overrides_trust(ocf, conn, true);
         mysql_backup_note_use(ocf);
         /* With a standby that can take over, a full disk is a failure. */
         if (mysql_sync_standbys(conn) > 0 &&
@@ -312,13 +308,14 @@ int mysql_status_read(struct mysql_session *session,
         return 0;
     }
     mysql_errant_detect(ocf, conn, status);
+    mysql_overrides_trust(ocf, conn, false);
     status->empty =
         status->position.count == 0 && mysql_adoption_is_empty(ocf, conn);
     status->truncated = mysql_crash_marker_is_truncated(ocf, conn);
     if (!status->stray && !status->foreign &&
         mysql_errant_note_replay(ocf, conn) != 0)
         return 1;
-    if (!mysql_events_pause(ocf, conn) || !mysql_source_query(conn))
+    if (!mysql_events_pause(ocf, conn) || !query_source(conn, sql_error))
         return mysql_session_fail(session, "cannot query the server");
     /* The IO thread also runs briefly before a refusal, but is told no file then. */
     if (mysql_source_runs(conn, "IO") &&
@@ -326,7 +323,8 @@ int mysql_status_read(struct mysql_session *session,
         mysql_backup_note_use(ocf);
     if (mysql_errant_note_filter(ocf, conn) != 0)
         return 1;
-    read_replication(session->database, conn, status, &session->lags);
+    read_replication(session->database, conn, sql_error, status,
+                     &session->lags);
     mysql_errant_add_filtered(ocf, status);
     return status->refused ? mysql_backup_note_refusal(ocf) : 0;
 }
