@@ -39,14 +39,14 @@ static bool read_marker(const struct ocf *ocf, char boot[64])
     return end != NULL;
 }
 
-/* Whether the node has rebooted since, and the relay log was not flushed at each event. */
+/* Whether the node has rebooted since, and the relay log is not known to be flushed at each event. */
 static bool has_crashed(struct mysql_conn *conn, const char *marked_boot)
 {
     char boot[64];
 
     read_boot(boot);
     return marked_boot[0] != '\0' && strcmp(marked_boot, boot) != 0 &&
-           mysql_conn_count(conn, "SELECT @@sync_relay_log<>1") != 0;
+           mysql_conn_count(conn, "SELECT @@sync_relay_log=1") == 0;
 }
 
 bool mysql_crash_marker_is_truncated(const struct ocf *ocf,
