@@ -23,14 +23,14 @@
 #include "agents/database/mysql/read_only.h"
 #include "agents/database/mysql/source.h"
 #include "agents/database/mysql/start.h"
-#include "agents/database/mysql/status.h"
 #include "agents/database/mysql/sync.h"
 #include "agents/database/mysql/tail.h"
+#include "agents/database/mysql/upkeep.h"
 #include "agents/database/support/budget.h"
 
 enum { PAUSE_MS = 5, BLOCKED_MS = 1000, CONNECT_MS = 2000 };
 
-static int status(void *context, struct driver_status *status)
+static int upkeep_and_report(void *context, struct driver_status *status)
 {
     struct mysql_session *session = context;
     int rc = mysql_session_connect(session);
@@ -40,7 +40,7 @@ static int status(void *context, struct driver_status *status)
         mysql_start_reconsider(session->database) != 0)
         return 1;
     if (rc == 0)
-        rc = mysql_status_read(session, status);
+        rc = mysql_upkeep(session, status);
     if (rc == 0 && !status->writable)
         mysql_myisam_report(session->ocf, status);
     return rc;
@@ -242,7 +242,7 @@ static int await_position(struct mysql_session *session,
     do {
         struct driver_status status = {.writable = false};
 
-        if (mysql_status_read(session, &status) != 0)
+        if (mysql_upkeep(session, &status) != 0)
             return 1;
         if (position_has(&status.position, until))
             return 0;
@@ -510,7 +510,7 @@ static int promote(void *context, uint64_t term)
     return 0;
 }
 
-const struct driver mysql_driver = {.status = status,
+const struct driver mysql_driver = {.status = upkeep_and_report,
                                     .describe = mysql_describe,
                                     .demote = demote,
                                     .unblock = unblock,

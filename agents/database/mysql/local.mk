@@ -52,5 +52,6 @@ driver_sources += \
 	agents/database/mysql/start.c agents/database/mysql/start.h \
 	agents/database/mysql/status.c agents/database/mysql/status.h \
 	agents/database/mysql/sync.c agents/database/mysql/sync.h \
+	agents/database/mysql/upkeep.c agents/database/mysql/upkeep.h \
 	agents/database/mysql/tail.c agents/database/mysql/tail.h \
 	agents/database/mysql/user.c agents/database/mysql/user.h

@@ -1,0 +1,194 @@
+#include "agents/database/mysql/upkeep.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <string.h>
+#include <syslog.h>
+
+#include "agents/database/mysql/account.h"
+#include "agents/database/mysql/adoption.h"
+#include "agents/database/mysql/backup.h"
+#include "agents/database/mysql/clients.h"
+#include "agents/database/mysql/crash_marker.h"
+#include "agents/database/mysql/errant.h"
+#include "agents/database/mysql/events.h"
+#include "agents/database/mysql/import.h"
+#include "agents/database/mysql/overrides.h"
+#include "agents/database/mysql/param.h"
+#include "agents/database/mysql/paths.h"
+#include "agents/database/mysql/source.h"
+#include "agents/database/mysql/status.h"
+#include "agents/database/mysql/sync.h"
+#include "agents/database/mysql/tail.h"
+#include "agents/database/mysql/user.h"
+#include "agents/database/support/disk.h"
+#include "agents/database/support/route.h"
+
+/* After RESET MASTER on a MariaDB primary, its standbys stay connected but receive nothing.
+ * Once disconnected, they ask for a full copy. A copy would resume from the old gtid_slave_pos
+ * and be refused, so that is corrected first. After a failure, the next status tries again. */
+static void check_binlog_reset(const struct ocf *ocf, struct mysql_conn *conn,
+                               const struct position *position)
+{
+    char before[POSITION_TEXT_BYTES], now[POSITION_TEXT_BYTES];
+    struct position previous = {0};
+
+    position_print(position, now);
+    if (mysql_paths_read(ocf, MYSQL_IN_RUN, MYSQL_LAST_POSITION, before,
+                         sizeof before) &&
+        position_parse(before, &previous) &&
+        !position_has(position, &previous)) {
+        ocf_log(ocf, LOG_WARNING,
+                "the binary log was reset: the standbys will be rebuilt from a "
+                "full copy");
+        if (!mysql_conn_exec(conn,
+                             "SET GLOBAL gtid_slave_pos=@@gtid_binlog_pos") ||
+            !mysql_clients_kill(conn, "command LIKE 'Binlog Dump%'")) {
+            ocf_log(ocf, LOG_WARNING, "cannot prepare that copy yet: %s",
+                    mysql_conn_error(conn));
+            /* No position includes this one, however far the new log grows. */
+            snprintf(now, sizeof now, "reset:1");
+        }
+    }
+    if (strcmp(before, now) != 0)
+        mysql_paths_write(ocf, MYSQL_IN_RUN, MYSQL_LAST_POSITION, now);
+}
+
+/* An action that was killed may have left it unlocked: neither read-only nor open to clients.
+ * If a write keeps it from being locked, it counts as writable. */
+static bool read_state(struct mysql_conn *conn)
+{
+    if (!mysql_dialect_state(conn))
+        return false;
+    if (mysql_conn_number(conn, "is_unlocked") == 0)
+        return true;
+    mysql_dialect_exec(conn, mysql_dialect_of(conn)->lock);
+    return mysql_dialect_state(conn);
+}
+
+/* A connected standby may have stopped acknowledging. */
+static void probe_acks(struct mysql_session *session,
+                       struct driver_status *status)
+{
+    struct mysql_conn *conn = session->conn;
+
+    if (status->waits_ms < DRIVER_PATIENCE_MS || status->ackers == 0)
+        return;
+    /* The probe is DDL, after which the server could not cut off the waiting commits. */
+    if (mysql_tail_is_cut_off(session->database, conn))
+        return;
+    if (mysql_sync_probe(session->database, conn))
+        status->waits_ms = 0;
+    else if (status->ackers >= status->acks)
+        status->ackers = status->acks - 1;
+}
+
+static int tend_primary(struct mysql_session *session,
+                        struct driver_status *status)
+{
+    const struct ocf *ocf = session->ocf;
+    struct mysql_conn *conn = session->conn;
+
+    mysql_status_half_lock(conn, status);
+    mysql_overrides_trust(ocf, conn, true);
+    mysql_backup_note_use(ocf);
+    /* With a standby that can take over, a full disk is a failure. */
+    if (mysql_sync_standbys(conn) > 0 &&
+        disk_refuse(ocf, mysql_paths_datadir(ocf), mysql_user_id(ocf)))
+        return 1;
+    if (mysql_conn_is_mariadb(conn))
+        check_binlog_reset(ocf, conn, &status->position);
+    mysql_status_acks(session, status);
+    probe_acks(session, status);
+    if (mysql_errant_is_promoted(ocf, conn)) {
+        /* An earlier version may have promoted it. */
+        mysql_tail_note(ocf, conn);
+        mysql_events_update(session->database, conn);
+        mysql_backup_identify(session->database, conn);
+    }
+    return 0;
+}
+
+static void tend_replication(struct mysql_session *session,
+                             const char *sql_error,
+                             struct driver_status *status)
+{
+    const struct database *database = session->database;
+    const struct ocf *ocf = session->ocf;
+    struct mysql_conn *conn = session->conn;
+    const char *standby = mysql_dialect_of(conn)->standby;
+    char host[NODES_NAME_BYTES];
+    bool retries;
+
+    snprintf(host, sizeof host, "%s", mysql_source_host(conn));
+    retries = mysql_status_replication(database, conn, sql_error, status,
+                                       &session->lags);
+    if (status->refused && !mysql_paths_has(ocf, MYSQL_IN_RUN, MYSQL_REFUSAL)) {
+        ocf_log(ocf, LOG_WARNING, "replication cannot continue: %s",
+                status->trouble);
+        mysql_paths_write(ocf, MYSQL_IN_RUN, MYSQL_REFUSAL, status->trouble);
+    }
+    if (status->trouble[0] == '\0')
+        mysql_paths_remove(ocf, MYSQL_IN_RUN, MYSQL_REFUSAL);
+    route_check_source(database, host, status);
+    if (retries)
+        mysql_conn_exec(conn, "START %s SQL_THREAD", standby);
+    /* A change of nosync takes effect with a new connection. */
+    if (status->trouble[0] == '\0')
+        status->stopped = mysql_conn_count(
+            conn, "SELECT @@rpl_semi_sync_%s_enabled<>%d", standby,
+            mysql_param_acknowledges(ocf, database->self));
+}
+
+static int tend_standby(struct mysql_session *session,
+                        struct driver_status *status)
+{
+    const struct ocf *ocf = session->ocf;
+    struct mysql_conn *conn = session->conn;
+    char sql_error[MYSQL_STATUS_ERROR_BYTES];
+
+    mysql_errant_detect(ocf, conn, status);
+    mysql_overrides_trust(ocf, conn, false);
+    status->empty =
+        status->position.count == 0 && mysql_adoption_is_empty(ocf, conn);
+    status->truncated = mysql_crash_marker_is_truncated(ocf, conn);
+    if (!status->stray && !status->foreign &&
+        mysql_errant_note_replay(ocf, conn) != 0)
+        return 1;
+    if (!mysql_events_pause(ocf, conn) ||
+        !mysql_status_query_source(conn, sql_error))
+        return mysql_session_fail(session, "cannot query the server");
+    /* The IO thread also runs briefly before a refusal, but is told no file then. */
+    if (mysql_source_runs(conn, "IO") &&
+        *mysql_conn_text(conn, "Master_Log_File") != '\0')
+        mysql_backup_note_use(ocf);
+    if (mysql_errant_note_filter(ocf, conn) != 0)
+        return 1;
+    if (*mysql_source_host(conn) != '\0')
+        tend_replication(session, sql_error, status);
+    mysql_errant_add_filtered(ocf, status);
+    return status->refused ? mysql_backup_note_refusal(ocf) : 0;
+}
+
+int mysql_upkeep(struct mysql_session *session, struct driver_status *status)
+{
+    const struct ocf *ocf = session->ocf;
+    struct mysql_conn *conn = session->conn;
+    int rc;
+
+    assert(conn != NULL);
+    mysql_overrides_restore(session->database, conn);
+    mysql_account_refresh(session->database, conn);
+    if (!read_state(conn))
+        return mysql_session_fail(session, "cannot query the server");
+    rc = mysql_import_mark(session);
+    if (rc != 0)
+        return rc;
+    status->writable = mysql_conn_number(conn, "is_read_only") == 0;
+    status->acks = (unsigned)mysql_conn_number(conn, "acks");
+    if (!mysql_dialect_position(conn, &status->position))
+        return OCF_FAIL(ocf, 1, "%s (%.60s)", session->dialect->position_error,
+                        mysql_conn_text(conn, "all_gtids"));
+    return status->writable ? tend_primary(session, status)
+                            : tend_standby(session, status);
+}
