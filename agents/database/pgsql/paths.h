@@ -28,7 +28,7 @@
  *   unproven           `adopt`       a standby from before the cluster; until `prove`, a promotion
  *   refused            driver        its source, which has a different database; until it is isolated
  *   held               `serve`       it runs with higher limits than configured; until the next start
- *   outgrown           older agents  its primary has higher limits; until the next start
+ *   outgrown           `outgrown`    for older agents: its primary has higher limits; until the next start
  *   unlogged           `hold`        saved tables, also in each database; until `release`, `reopen`
  *   key, digest        account       the key and the password that were last applied; always
  *   pgpass             account       the previous password; always

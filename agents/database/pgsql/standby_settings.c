@@ -89,6 +89,6 @@ bool pgsql_standby_settings_are_outgrown(const struct pgsql_session *session)
                "SELECT string_agg(name || '=' || setting, ' ') AS limits FROM "
                "pg_settings WHERE name ~ '^max_(connections|worker_processes|"
                "wal_senders|prepared_transactions|locks_per_transaction)$'") &&
-           pgsql_script_ask(&session->paths, "outgrown",
+           pgsql_script_ask(&session->paths, "is_outgrown",
                             pgsql_conn_text(session->conn, "limits"), &launch);
 }
