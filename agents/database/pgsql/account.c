@@ -78,18 +78,17 @@ static bool read_secret(const struct ocf *ocf, char secret[SECRET_BYTES])
         paths_corosync_key());
 }
 
-int pgsql_account_write_password(const struct ocf *ocf,
-                                 const struct pgsql_paths *paths)
+int pgsql_account_write_password(const struct pgsql_paths *paths)
 {
     char secret[SECRET_BYTES], text[TEXT_BYTES], old[TEXT_BYTES],
         name[NAME_BYTES];
     bool good;
 
-    if (!read_secret(ocf, secret))
+    if (!read_secret(paths->ocf, secret))
         return OCF_ERR_INSTALLED;
     read_inherited(paths, name);
-    snprintf(text, sizeof text, "*:*:*:%s:%s\n", ocf_text(ocf, PGSQL_REPUSER),
-             secret);
+    snprintf(text, sizeof text, "*:*:*:%s:%s\n",
+             ocf_text(paths->ocf, PGSQL_REPUSER), secret);
     smallfile_read(&paths->dir, password_file, old, sizeof old);
     good = (pgsql_paths_has(paths, inherited_file) ||
             smallfile_write(&paths->dir, inherited_file, name) == 0) &&
@@ -97,7 +96,7 @@ int pgsql_account_write_password(const struct ocf *ocf,
             smallfile_write(&paths->dir, PGSQL_FILE("pgpass"), old) == 0) &&
            smallfile_write(&paths->dir, password_file, text) == 0;
     if (!good)
-        pgsql_paths_write_failed(ocf, paths, password_file);
+        pgsql_paths_write_failed(paths, password_file);
     explicit_bzero(secret, sizeof secret);
     explicit_bzero(text, sizeof text);
     explicit_bzero(old, sizeof old);
@@ -119,35 +118,29 @@ static bool identify_key(char id[NAME_BYTES])
 
 bool pgsql_account_key_is_new(const struct pgsql_paths *paths)
 {
-    char id[NAME_BYTES], applied[NAME_BYTES];
+    char id[NAME_BYTES];
 
-    smallfile_read(&paths->dir, PGSQL_FILE("key"), applied, sizeof applied);
-    return identify_key(id) && strcmp(id, applied) != 0;
+    return identify_key(id) && !pgsql_paths_is(paths, PGSQL_FILE("key"), id);
 }
 
-bool pgsql_account_password_was_changed(const struct ocf *ocf,
-                                        const struct pgsql_paths *paths,
+bool pgsql_account_password_was_changed(const struct pgsql_paths *paths,
                                         struct pgsql_conn *primary)
 {
-    char applied[NAME_BYTES];
-
     return pgsql_conn_query(primary, SELECT_DIGEST,
-                            ocf_text(ocf, PGSQL_REPUSER)) &&
-           (!smallfile_read(&paths->dir, PGSQL_FILE("digest"), applied,
-                            sizeof applied) ||
-            strcmp(pgsql_conn_text(primary, "digest"), applied) != 0);
+                            ocf_text(paths->ocf, PGSQL_REPUSER)) &&
+           !pgsql_paths_is(paths, PGSQL_FILE("digest"),
+                           pgsql_conn_text(primary, "digest"));
 }
 
 /* One transaction, so the digest is that of this password. */
-bool pgsql_account_change_role(const struct ocf *ocf,
-                               const struct pgsql_paths *paths,
+bool pgsql_account_change_role(const struct pgsql_paths *paths,
                                struct pgsql_conn *primary, unsigned lock_ms)
 {
     char sql[PGSQL_ACCOUNT_SQL_BYTES];
-    bool good = pgsql_account_statement(ocf, paths, sql) == OCF_SUCCESS &&
+    bool good = pgsql_account_statement(paths, sql) == OCF_SUCCESS &&
                 pgsql_conn_query(
                     primary, "SET LOCAL lock_timeout = %u; %s; " SELECT_DIGEST,
-                    lock_ms, sql, ocf_text(ocf, PGSQL_REPUSER));
+                    lock_ms, sql, ocf_text(paths->ocf, PGSQL_REPUSER));
 
     explicit_bzero(sql, sizeof sql);
     if (good)
@@ -156,21 +149,19 @@ bool pgsql_account_change_role(const struct ocf *ocf,
     return good;
 }
 
-void pgsql_account_apply_key(const struct ocf *ocf,
-                             const struct pgsql_paths *paths,
+void pgsql_account_apply_key(const struct pgsql_paths *paths,
                              struct pgsql_conn *primary)
 {
     char id[NAME_BYTES];
 
-    if (!identify_key(id) ||
-        pgsql_account_write_password(ocf, paths) != OCF_SUCCESS)
+    if (!identify_key(id) || pgsql_account_write_password(paths) != OCF_SUCCESS)
         return;
     /* Somebody's open transaction on the role must not make the monitor time out. */
-    if (primary == NULL ||
-        pgsql_account_change_role(ocf, paths, primary, LOCK_MS))
+    if (primary == NULL || pgsql_account_change_role(paths, primary, LOCK_MS))
         smallfile_write(&paths->dir, PGSQL_FILE("key"), id);
     else
-        ocf_log(ocf, LOG_WARNING, "cannot change the replication password: %s",
+        ocf_log(paths->ocf, LOG_WARNING,
+                "cannot change the replication password: %s",
                 pgsql_conn_error(primary));
 }
 
@@ -186,15 +177,14 @@ bool pgsql_account_use_old_password(const struct pgsql_paths *paths)
     return good;
 }
 
-int pgsql_account_statement(const struct ocf *ocf,
-                            const struct pgsql_paths *paths,
+int pgsql_account_statement(const struct pgsql_paths *paths,
                             char sql[PGSQL_ACCOUNT_SQL_BYTES])
 {
-    const char *role = ocf_text(ocf, PGSQL_REPUSER);
+    const char *role = ocf_text(paths->ocf, PGSQL_REPUSER);
     char secret[SECRET_BYTES], verifier[TEXT_BYTES], why[PGSQL_CONN_WHY_BYTES];
     bool good;
 
-    if (!read_secret(ocf, secret))
+    if (!read_secret(paths->ocf, secret))
         return OCF_ERR_INSTALLED;
     good = pgsql_libpq_encrypt(role, secret, verifier, sizeof verifier, why);
     if (good)
@@ -208,22 +198,19 @@ int pgsql_account_statement(const struct ocf *ocf,
                  role, is_inherited(paths, role), role, role, role, role, role,
                  verifier, role, role, role, role);
     else
-        ocf_reason(ocf, "%s", why);
+        ocf_reason(paths->ocf, "%s", why);
     explicit_bzero(secret, sizeof secret);
     explicit_bzero(verifier, sizeof verifier);
     return good ? OCF_SUCCESS : OCF_ERR_INSTALLED;
 }
 
-bool pgsql_account_refuse(const struct ocf *ocf,
-                          const struct pgsql_paths *paths,
+bool pgsql_account_refuse(const struct pgsql_paths *paths,
                           struct pgsql_conn *conn)
 {
-    const char *role = ocf_text(ocf, PGSQL_REPUSER);
+    const char *role = ocf_text(paths->ocf, PGSQL_REPUSER);
 
-    if (!pgsql_conn_query(conn,
-                          "SELECT EXISTS (" FOREIGN_ROLE ")::int AS taken",
-                          role, is_inherited(paths, role)) ||
-        pgsql_conn_number(conn, "taken") == 0)
+    if (!PGSQL_CONN_HOLDS(conn, "EXISTS (" FOREIGN_ROLE ")", role,
+                          is_inherited(paths, role)))
         return false;
-    return OCF_FAIL(ocf, true, REFUSAL("'"), role, role);
+    return OCF_FAIL(paths->ocf, true, REFUSAL("'"), role, role);
 }

@@ -21,22 +21,19 @@
 enum { PGSQL_ACCOUNT_SQL_BYTES = 4096 };
 
 /* Writes this node's password file. Returns an enum ocf_exit, with a reason. */
-int pgsql_account_write_password(const struct ocf *ocf,
-                                 const struct pgsql_paths *paths);
+int pgsql_account_write_password(const struct pgsql_paths *paths);
 
 /* Whether Corosync's key may have changed since pgsql_account_apply_key. Cheap. */
 bool pgsql_account_key_is_new(const struct pgsql_paths *paths);
 
 /* Whether the role's password is no longer the one that this node
  * set last. One query, which writes nothing. */
-bool pgsql_account_password_was_changed(const struct ocf *ocf,
-                                        const struct pgsql_paths *paths,
+bool pgsql_account_password_was_changed(const struct pgsql_paths *paths,
                                         struct pgsql_conn *primary);
 
 /* Rewrites the password file. With a connection to a primary, also changes the role. A
  * failure is logged, and leaves the key new. */
-void pgsql_account_apply_key(const struct ocf *ocf,
-                             const struct pgsql_paths *paths,
+void pgsql_account_apply_key(const struct pgsql_paths *paths,
                              struct pgsql_conn *primary);
 
 /* Puts the previous password into the password file, until the next _apply_key. False if there
@@ -45,20 +42,17 @@ bool pgsql_account_use_old_password(const struct pgsql_paths *paths);
 
 /* Makes one line of SQL that creates or updates the role, and fails if the role is not the
  * agent's. The caller wipes it. Returns an enum ocf_exit, with a reason. */
-int pgsql_account_statement(const struct ocf *ocf,
-                            const struct pgsql_paths *paths,
+int pgsql_account_statement(const struct pgsql_paths *paths,
                             char sql[PGSQL_ACCOUNT_SQL_BYTES]);
 
 /* Runs that statement, and remembers the password for pgsql_account_password_was_changed. It
  * waits `lock_ms` for a lock; 0: without a limit. False: the connection has the error, or else
  * there is a reason. */
-bool pgsql_account_change_role(const struct ocf *ocf,
-                               const struct pgsql_paths *paths,
+bool pgsql_account_change_role(const struct pgsql_paths *paths,
                                struct pgsql_conn *primary, unsigned lock_ms);
 
 /* True, with a reason, if the role exists and is not the agent's. */
-bool pgsql_account_refuse(const struct ocf *ocf,
-                          const struct pgsql_paths *paths,
+bool pgsql_account_refuse(const struct pgsql_paths *paths,
                           struct pgsql_conn *conn);
 
 #endif

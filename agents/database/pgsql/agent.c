@@ -46,7 +46,7 @@ static int check(const struct ocf *ocf)
     struct pgsql_paths paths;
     int code = pgsql_paths_find(ocf, &paths);
 
-    return code == OCF_SUCCESS ? pgsql_installation_check(ocf, &paths) : code;
+    return code == OCF_SUCCESS ? pgsql_installation_check(&paths) : code;
 }
 
 static void *enter(const struct database *database)
@@ -62,6 +62,7 @@ static void leave(void *context)
 {
     pgsql_shutdown_admit_logins(context);
     pgsql_session_disconnect(context);
+    buf_free(&((struct pgsql_session *)context)->senders);
     free(context);
 }
 
@@ -113,13 +114,13 @@ static int begin(void *context, bool replaced)
                         " with %" PRId64 " nodes",
                         standbys, nodes - 1, nodes);
     if (!pgsql_session_find_paths(session) ||
-        pgsql_installation_check(session->ocf, &session->paths) != OCF_SUCCESS)
+        pgsql_installation_check(&session->paths) != OCF_SUCCESS)
         return OCF_ERR_INSTALLED;
-    if (pgsql_full_disk_refuse(session->ocf, &session->paths))
+    if (pgsql_full_disk_refuse(&session->paths))
         return OCF_ERR_GENERIC;
     code = pgsql_start_server(session->database, &session->paths);
     if (code == OCF_ERR_GENERIC)
-        pgsql_full_disk_explain(session->ocf, &session->paths);
+        pgsql_full_disk_explain(&session->paths);
     if (code != OCF_SUCCESS)
         return code;
     /* From version 16 on, they would hand out WAL that the new primary lacks. */
@@ -127,12 +128,11 @@ static int begin(void *context, bool replaced)
         return OCF_ERR_GENERIC;
     if (pgsql_session_await(session,
                             pgsql_session_patience(session, START_MS)) == 1) {
-        pgsql_full_disk_explain(session->ocf, &session->paths);
+        pgsql_full_disk_explain(&session->paths);
         return OCF_ERR_GENERIC;
     }
     return session->conn != NULL &&
-                   pgsql_account_refuse(session->ocf, &session->paths,
-                                        session->conn)
+                   pgsql_account_refuse(&session->paths, session->conn)
                ? OCF_ERR_INSTALLED
                : OCF_SUCCESS;
 }

@@ -13,18 +13,14 @@
 #include <unistd.h>
 
 #include "agents/common/as_user.h"
+#include "agents/database/pgsql/param.h"
 #include "agents/database/support/budget.h"
 #include "lib/buf.h"
 #include "lib/cursor.h"
 #include "lib/mem.h"
 #include "lib/ocf.h"
 
-enum {
-    PROTOCOL = 3 << 16,
-    PAUSE_MS = 10,
-    HEAD_BYTES = 5, /* type and length */
-    MESSAGE_MAX = 16 * 1024 * 1024
-};
+enum { PROTOCOL = 3 << 16, PAUSE_MS = 10, MESSAGE_MAX = 16 * 1024 * 1024 };
 
 struct pgsql_conn {
     int fd;
@@ -48,6 +44,21 @@ static uint32_t read_u32(struct cursor *cursor)
 static uint16_t read_u16(struct cursor *cursor)
 {
     return __builtin_bswap16(cursor_u16(cursor));
+}
+
+/* "" if it does not end within the message. */
+static const char *read_text(struct cursor *cursor)
+{
+    const char *text = (const char *)cursor->data + cursor->pos;
+
+    return cursor_bytes(cursor, strnlen(text, cursor_left(cursor)) + 1) != NULL
+               ? text
+               : "";
+}
+
+static void add_text(struct buf *out, const char *text)
+{
+    buf_bytes(out, text, strlen(text) + 1);
 }
 
 /* --- the socket --- */
@@ -82,7 +93,7 @@ static bool send_all(struct pgsql_conn *conn, const struct buf *out)
     return true;
 }
 
-/* Does not wait. False if the connection has ended. */
+/* Does not wait. False if nothing has arrived. */
 static bool receive(struct pgsql_conn *conn)
 {
     uint8_t bytes[8192];
@@ -91,10 +102,10 @@ static bool receive(struct pgsql_conn *conn)
     if (n > 0)
         buf_bytes(&conn->in, bytes, (size_t)n);
     else if (n == 0)
-        return disconnect(conn, "the server closed the connection");
+        disconnect(conn, "the server closed the connection");
     else if (errno != EAGAIN && errno != EINTR)
-        return disconnect(conn, strerror(errno));
-    return true;
+        disconnect(conn, strerror(errno));
+    return n > 0;
 }
 
 /* --- backend messages --- */
@@ -105,11 +116,8 @@ static void read_error(struct pgsql_conn *conn, struct cursor *body)
     uint8_t type;
 
     while ((type = cursor_u8(body)) != 0) {
-        const char *text = (const char *)body->data + body->pos;
-        size_t len = strnlen(text, cursor_left(body));
+        const char *text = read_text(body);
 
-        if (cursor_bytes(body, len + 1) == NULL)
-            return;
         if (type == 'M')
             snprintf(conn->error, sizeof conn->error, "%.*s",
                      (int)strcspn(text, "\n"), text);
@@ -126,14 +134,10 @@ static void read_columns(struct pgsql_conn *conn, struct cursor *body)
     if (conn->has_result)
         return;
     conn->has_result = true;
-    for (conn->columns = 0; conn->columns < count; conn->columns++) {
-        const char *text = (const char *)body->data + body->pos;
-        size_t len = strnlen(text, cursor_left(body));
-
-        if (cursor_bytes(body, len + 1) == NULL ||
-            cursor_bytes(body, 18) == NULL)
-            return;
-        buf_bytes(&conn->names, text, len + 1);
+    for (conn->columns = 0; conn->columns < count && !body->bad;
+         conn->columns++) {
+        add_text(&conn->names, read_text(body));
+        cursor_bytes(body, 18);
     }
 }
 
@@ -209,8 +213,8 @@ static bool read_message(struct pgsql_conn *conn)
     dispatch(conn, type, &body);
     if (body.bad)
         return disconnect(conn, "invalid response from the server");
-    conn->in.len -= HEAD_BYTES + len - 4;
-    memmove(conn->in.data, conn->in.data + HEAD_BYTES + len - 4, conn->in.len);
+    conn->in.len -= cursor.pos;
+    memmove(conn->in.data, conn->in.data + cursor.pos, conn->in.len);
     return true;
 }
 
@@ -234,11 +238,6 @@ static bool finish(struct pgsql_conn *conn)
             return disconnect(conn, "no answer in time");
     }
     return !conn->failed;
-}
-
-static void add_text(struct buf *out, const char *text)
-{
-    buf_bytes(out, text, strlen(text) + 1);
 }
 
 static bool send_message(struct pgsql_conn *conn, struct buf *out, size_t at)
@@ -288,12 +287,6 @@ bool pgsql_conn_query(struct pgsql_conn *conn, const char *format, ...)
     good = pgsql_conn_send(conn, sql) && finish(conn);
     explicit_bzero(sql, sizeof sql);
     return good;
-}
-
-bool pgsql_conn_holds(struct pgsql_conn *conn, const char *condition)
-{
-    return pgsql_conn_query(conn, "SELECT (%s)::int AS holds", condition) &&
-           pgsql_conn_number(conn, "holds") == 1;
 }
 
 const char *pgsql_conn_quote(const char *text, char *quoted)
@@ -355,8 +348,10 @@ static int connect_socket(int fd, const char *path, uint64_t deadline_ms)
     return 0;
 }
 
-struct pgsql_conn *pgsql_conn_open(const struct pgsql_conn_local *local,
-                                   uint64_t deadline_ms, bool *refused,
+struct pgsql_conn *pgsql_conn_open(const struct pgsql_paths *paths,
+                                   const char *directory, int64_t port,
+                                   const char *database, uint64_t deadline_ms,
+                                   bool *refused,
                                    char why[PGSQL_CONN_WHY_BYTES])
 {
     /* The agent's writes never wait for a standby, and defaults for clients do not
@@ -372,9 +367,9 @@ struct pgsql_conn *pgsql_conn_open(const struct pgsql_conn_local *local,
         "-c default_transaction_isolation=read\\ committed";
     char options[sizeof common + sizeof newer];
     const char *const settings[] = {"user",
-                                    local->user,
+                                    ocf_text(paths->ocf, PGSQL_PGDBA),
                                     "database",
-                                    local->database,
+                                    database,
                                     "replication",
                                     "database",
                                     "application_name",
@@ -391,12 +386,11 @@ struct pgsql_conn *pgsql_conn_open(const struct pgsql_conn_local *local,
     if (fd < 0)
         abort();
     snprintf(options, sizeof options, "%s%s", common,
-             local->version >= 17 ? newer : "");
-    snprintf(path, sizeof path, "%s/.s.PGSQL.%" PRId64, local->directory,
-             local->port);
+             pgsql_paths_version(paths) >= 17 ? newer : "");
+    snprintf(path, sizeof path, "%s/.s.PGSQL.%" PRId64, directory, port);
     *refused = false;
     /* Peer authentication checks the effective uid at the time of connect(). */
-    rc = as_user_begin(&user, local->uid, AS_USER_GROUP);
+    rc = as_user_begin(&user, paths->dir.uid, AS_USER_GROUP);
     if (rc == 0)
         rc = connect_socket(fd, path, deadline_ms);
     as_user_end(&user);
@@ -445,9 +439,7 @@ static const char *text_at(const struct buf *texts, size_t index)
 
 const char *pgsql_conn_text(const struct pgsql_conn *conn, const char *column)
 {
-    if (conn->row >= conn->rows)
-        return "";
-    for (size_t i = 0; i < conn->columns; i++) {
+    for (size_t i = 0; conn->row < conn->rows && i < conn->columns; i++) {
         if (strcmp(text_at(&conn->names, i), column) == 0)
             return text_at(&conn->values, conn->row * conn->columns + i);
     }

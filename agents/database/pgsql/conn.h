@@ -21,27 +21,18 @@
 #ifndef HOTWARM_AGENTS_DATABASE_PGSQL_CONN_H
 #define HOTWARM_AGENTS_DATABASE_PGSQL_CONN_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <sys/types.h>
+#include "agents/database/pgsql/paths.h"
 
 enum { PGSQL_CONN_WHY_BYTES = 512, PGSQL_CONN_SQL_BYTES = 16384 };
 
 struct pgsql_conn;
 
-struct pgsql_conn_local {
-    const char *directory; /* of the server's socket */
-    int64_t port;
-    const char *database, *user;
-    uid_t uid;        /* for peer authentication */
-    unsigned version; /* the major one; 0: not known */
-};
-
-/* On failure returns NULL and sets `why`; *refused tells a refusal by the server from no
- * answer. `deadline_ms` is on the clock of ocf_now_ms. */
-struct pgsql_conn *pgsql_conn_open(const struct pgsql_conn_local *local,
-                                   uint64_t deadline_ms, bool *refused,
+/* Logs in as the server's user, on the socket in `directory`. On failure returns NULL and sets `why`;
+ * *refused tells a refusal by the server from no answer. `deadline_ms` is on the clock of ocf_now_ms. */
+struct pgsql_conn *pgsql_conn_open(const struct pgsql_paths *paths,
+                                   const char *directory, int64_t port,
+                                   const char *database, uint64_t deadline_ms,
+                                   bool *refused,
                                    char why[PGSQL_CONN_WHY_BYTES]);
 
 /* Logs in on a connected socket, which it takes over. `settings` has the names and values of
@@ -55,8 +46,11 @@ void pgsql_conn_set_deadline(struct pgsql_conn *conn, uint64_t deadline_ms);
 bool pgsql_conn_query(struct pgsql_conn *conn, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/* Whether an SQL condition is true. False also after an error. */
-bool pgsql_conn_holds(struct pgsql_conn *conn, const char *condition);
+/* Whether an SQL condition, formatted as by printf, is true. False also after an error. */
+#define PGSQL_CONN_HOLDS(conn, condition, ...)                                 \
+    (pgsql_conn_query(conn, "SELECT (" condition ")::int AS holds",            \
+                      ##__VA_ARGS__) &&                                        \
+     pgsql_conn_number(conn, "holds") == 1)
 
 /* A column of the current row. "" or 0 for NULL, and if there is no such column or row. */
 const char *pgsql_conn_text(const struct pgsql_conn *conn, const char *column);

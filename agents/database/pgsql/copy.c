@@ -7,30 +7,30 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include "agents/common/argv.h"
 #include "agents/common/as_user.h"
 #include "agents/database/pgsql/installation.h"
-#include "agents/database/pgsql/old_data.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/position.h"
 #include "agents/database/pgsql/rewind.h"
 #include "agents/database/pgsql/script.h"
 #include "agents/database/report/copy_attempts.h"
 #include "agents/database/support/copy_job.h"
+#include "agents/database/support/old_data.h"
 
 #define DIRECTORY "pgsql_tmp_hotwarm"
+#define KEPT PGSQL_FILE("kept-")
 
 /* The source sends nothing while it writes a checkpoint. */
 #define SILENCE_S "45"
 
-enum { WAIT_MS = 5000, LEAST_KB = 32 };
+enum { WAIT_MS = 5000, LEAST_KB = 32, PATH_BYTES = 128, LABEL_BYTES = 1024 };
 
 struct backup {
-    const struct ocf *ocf;
     const struct pgsql_paths *paths;
     const char *source;
     const struct driver_status *old;
@@ -48,8 +48,8 @@ static bool is_running(void *context)
 static int start(void *context)
 {
     const struct backup *backup = context;
-    const struct ocf *ocf = backup->ocf;
     const struct pgsql_paths *paths = backup->paths;
+    const struct ocf *ocf = paths->ocf;
     int64_t bytes = ocf_number(ocf, PGSQL_COPY_RATE);
     struct argv argv = {0};
     int code;
@@ -68,16 +68,69 @@ static int start(void *context)
     argv_add(&argv, "lsn=%s", backup->end.lsn);
     if (ocf_number(ocf, PGSQL_COPY_IN_PLACE) != 0)
         argv_add(&argv, "in_place=true");
-    if (ocf_given(ocf, PGSQL_COPY_COMMAND))
-        argv_add(&argv, "command=%s", ocf_text(ocf, PGSQL_COPY_COMMAND));
-    if (ocf_given(ocf, PGSQL_RESTORE))
-        argv_add(&argv, "restore=%s", ocf_text(ocf, PGSQL_RESTORE));
+    argv_add(&argv, "command=%s", ocf_text(ocf, PGSQL_COPY_COMMAND));
+    argv_add(&argv, "restore=%s", ocf_text(ocf, PGSQL_RESTORE));
     if (pgsql_paths_has(paths, PGSQL_FILE("rewinds")))
         ocf_log(ocf, LOG_NOTICE, "rewinding the old primary from %s",
                 backup->end.lsn);
-    code = pgsql_script_run(ocf, paths, (const char *const *)argv.words);
+    code = pgsql_script_run(paths, (const char *const *)argv.words);
     argv_free(&argv);
     return code;
+}
+
+/* The copy's position includes all of its timeline, because it will follow that
+ * timeline. */
+static bool read_copy(const struct pgsql_paths *paths,
+                      struct position *position)
+{
+    static char history[65536];
+    char path[PATH_BYTES], label[LABEL_BYTES],
+        origin[PGSQL_POSITION_ORIGIN_BYTES];
+    const char *line;
+    unsigned timeline;
+
+    /* A backup from copy_command has been replayed, and its job has noted the timeline. */
+    if (!smallfile_read(&paths->dir,
+                        pgsql_paths_has(paths, DIRECTORY "/new/backup_label")
+                            ? DIRECTORY "/new/backup_label"
+                            : DIRECTORY "/label",
+                        label, sizeof label) ||
+        (line = strstr(label, "START TIMELINE:")) == NULL ||
+        sscanf(line, "START TIMELINE: %u", &timeline) != 1)
+        return false;
+    snprintf(path, sizeof path, DIRECTORY "/new/pg_wal/%08X.history", timeline);
+    history[0] = '\0';
+    if (timeline > 1 &&
+        !smallfile_read(&paths->dir, path, history, sizeof history))
+        return false;
+    return smallfile_read(&paths->dir, DIRECTORY "/new/hotwarm.origin", origin,
+                          sizeof origin) &&
+           pgsql_position_parse(origin, timeline, UINT64_MAX, history,
+                                position);
+}
+
+/* The swap keeps the stopped server's data under `name` if `old` has writes that the copy lacks, or
+ * is NULL (unknown). Returns an enum ocf_exit, with a reason. */
+static int choose_kept(const struct pgsql_paths *paths,
+                       const struct driver_status *old,
+                       char name[OLD_DATA_NAME_BYTES])
+{
+    char timeline[16], lsn[40];
+    struct position now = {0};
+    struct pgsql_position_fork fork = {0};
+
+    name[0] = '\0';
+    if (old != NULL &&
+        (old->empty || (read_copy(paths, &now) &&
+                        !pgsql_position_fork(&old->position, &now, &fork))))
+        return OCF_SUCCESS;
+    old_data_name(&paths->dir, KEPT, name);
+    snprintf(timeline, sizeof timeline, "%u",
+             pgsql_installation_is_tested(paths) ? fork.timeline : 0);
+    snprintf(lsn, sizeof lsn, "%" PRIX64 "/%" PRIX64, fork.lsn >> 32,
+             fork.lsn & UINT32_MAX);
+    return PGSQL_SCRIPT(paths, "keep", paths->bin, paths->data, name, timeline,
+                        lsn);
 }
 
 static int swap(void *context)
@@ -88,29 +141,28 @@ static int swap(void *context)
     char kept[OLD_DATA_NAME_BYTES];
 
     if (pgsql_paths_has(paths, DIRECTORY "/blank")) {
-        copy_attempts_forget(backup->ocf); /* the copy itself comes next */
-        if (ocf_number(backup->ocf, PGSQL_COPY_IN_PLACE) == 0 ||
-            PGSQL_SCRIPT(backup->ocf, paths, "confirm", paths->bin, paths->data,
+        copy_attempts_forget(paths->ocf); /* the copy itself comes next */
+        if (ocf_number(paths->ocf, PGSQL_COPY_IN_PLACE) == 0 ||
+            PGSQL_SCRIPT(paths, "confirm", paths->bin, paths->data,
                          backup->source) != OCF_SUCCESS ||
             pgsql_paths_has(paths, DIRECTORY "/outdated"))
-            return PGSQL_SCRIPT(backup->ocf, paths, "drop", paths->data);
-        ocf_log(backup->ocf, LOG_WARNING,
+            return PGSQL_SCRIPT(paths, "drop", paths->data);
+        ocf_log(paths->ocf, LOG_WARNING,
                 "deleting the old data to make room for the copy");
     }
-    if (pgsql_old_data_choose(backup->ocf, paths, DIRECTORY "/new", backup->old,
-                              kept) != OCF_SUCCESS ||
-        pgsql_rewind_commit(backup->ocf, paths) != OCF_SUCCESS ||
-        PGSQL_SCRIPT(backup->ocf, paths, "swap", paths->data) != OCF_SUCCESS)
+    if (choose_kept(paths, backup->old, kept) != OCF_SUCCESS ||
+        pgsql_rewind_commit(paths) != OCF_SUCCESS ||
+        PGSQL_SCRIPT(paths, "swap", paths->data) != OCF_SUCCESS)
         return 1;
     if (kept[0] == '\0' || !pgsql_paths_has(paths, kept))
         return 0;
     if (only_wal)
-        ocf_log(backup->ocf, LOG_WARNING,
+        ocf_log(paths->ocf, LOG_WARNING,
                 "this node had writes that no other node has: their WAL is "
                 "kept in %s/%s",
                 paths->data, kept);
     else
-        old_data_report(backup->ocf, &paths->dir, kept);
+        old_data_report(paths->ocf, &paths->dir, kept);
     return 0;
 }
 
@@ -123,15 +175,14 @@ static bool plan_rewind(const struct backup *backup, bool begins)
 
     snprintf(now, sizeof now, "%s %s\n", backup->end.timeline, backup->end.lsn);
     if (begins)
-        return PGSQL_SCRIPT(backup->ocf, paths, "drop", paths->data) ==
-                   OCF_SUCCESS &&
+        return PGSQL_SCRIPT(paths, "drop", paths->data) == OCF_SUCCESS &&
                smallfile_write(&paths->dir, PGSQL_FILE("rewinds"), now) == 0;
     if (!smallfile_read(&paths->dir, PGSQL_FILE("rewinds"), noted,
                         sizeof noted))
         return false;
-    if (strcmp(noted, now) == 0 && ocf_number(backup->ocf, PGSQL_REWIND) != 0)
+    if (strcmp(noted, now) == 0 && ocf_number(paths->ocf, PGSQL_REWIND) != 0)
         return true;
-    PGSQL_SCRIPT(backup->ocf, paths, "drop", paths->data);
+    PGSQL_SCRIPT(paths, "drop", paths->data);
     return false;
 }
 
@@ -141,7 +192,7 @@ int pgsql_copy_receive(const struct database *database,
 {
     char path[PGSQL_PATHS_BYTES + sizeof DIRECTORY];
     char progress[DRIVER_TROUBLE_BYTES];
-    struct backup backup = {database->ocf, paths, source, old, {"0", "0/0"}};
+    struct backup backup = {paths, source, old, {"0", "0/0"}};
     struct copy_job job = {.dir = paths->dir,
                            .wait_ms = WAIT_MS,
                            .context = &backup,
@@ -156,9 +207,8 @@ int pgsql_copy_receive(const struct database *database,
         pgsql_position_end(&old->position, &backup.end);
     if (plan_rewind(&backup, rewinds) &&
         !pgsql_paths_has(paths, PGSQL_FILE("control")))
-        return program_end(backup.ocf) != OCF_SUCCESS ||
-               PGSQL_SCRIPT(backup.ocf, paths, "freeze", paths->data) !=
-                   OCF_SUCCESS;
+        return program_end(paths->ocf) != OCF_SUCCESS ||
+               PGSQL_SCRIPT(paths, "freeze", paths->data) != OCF_SUCCESS;
     snprintf(path, sizeof path, "%s/" DIRECTORY, paths->data);
     job.dir.path = path;
     rc = copy_job_advance(database, &job);
@@ -169,8 +219,7 @@ int pgsql_copy_receive(const struct database *database,
 }
 
 /* The server's user can give that name to another directory, so it must be empty. */
-static void own_lost_found(const struct ocf *ocf,
-                           const struct pgsql_paths *paths,
+static void own_lost_found(const struct pgsql_paths *paths,
                            const char *directory)
 {
     int fd = as_user_open_roots(paths->dir.uid, directory, "lost+found");
@@ -181,7 +230,7 @@ static void own_lost_found(const struct ocf *ocf,
         entries++;
     if (dir != NULL &&
         (entries > 2 || fchown(fd, paths->dir.uid, paths->dir.gid) != 0))
-        ocf_log(ocf, LOG_WARNING,
+        ocf_log(paths->ocf, LOG_WARNING,
                 "%s/lost+found belongs to root, and makes a copy from this "
                 "node fail: move its content away",
                 directory);
@@ -191,23 +240,43 @@ static void own_lost_found(const struct ocf *ocf,
         close(fd);
 }
 
-void pgsql_copy_allow(const struct ocf *ocf, const struct pgsql_paths *paths)
+void pgsql_copy_allow(const struct pgsql_paths *paths)
 {
     char path[PGSQL_PATHS_BYTES + 32];
     glob_t found = {0};
 
-    own_lost_found(ocf, paths, paths->data);
+    own_lost_found(paths, paths->data);
     snprintf(path, sizeof path, "%s/{pg_wal,pg_tblspc/*}", paths->data);
     glob(path, GLOB_BRACE, NULL, &found);
     for (size_t i = 0; i < found.gl_pathc; i++)
-        own_lost_found(ocf, paths, found.gl_pathv[i]);
+        own_lost_found(paths, found.gl_pathv[i]);
     globfree(&found);
 }
 
-void pgsql_copy_drop(const struct ocf *ocf, const struct pgsql_paths *paths)
+void pgsql_copy_drop(const struct pgsql_paths *paths)
 {
     pgsql_paths_remove(paths, PGSQL_FILE("fresh"));
     if (pgsql_paths_has(paths, DIRECTORY "/log") ||
         pgsql_paths_has(paths, PGSQL_FILE("rewinds")))
-        PGSQL_SCRIPT(ocf, paths, "drop", paths->data);
+        PGSQL_SCRIPT(paths, "drop", paths->data);
+}
+
+void pgsql_copy_shrink_kept(const struct pgsql_paths *paths)
+{
+    char name[OLD_DATA_NAME_BYTES], path[PATH_BYTES];
+    struct statvfs disk;
+    size_t age = 0;
+
+    if (statvfs(paths->data, &disk) != 0 || disk.f_bavail >= disk.f_blocks / 10)
+        return;
+    /* The script removes this file first. */
+    do {
+        if (!old_data_find(&paths->dir, KEPT, age++, name))
+            return;
+        snprintf(path, sizeof path, "%s/PG_VERSION", name);
+    } while (!pgsql_paths_has(paths, path));
+    ocf_log(paths->ocf, LOG_WARNING,
+            "the disk of %s is nearly full: removing all but pg_wal from %s",
+            paths->data, name);
+    PGSQL_SCRIPT(paths, "shrink", paths->data);
 }

@@ -14,6 +14,18 @@
  *   If pg_rewind or copy_command fails, the next job takes the next one. A job starts again
  *   if it was interrupted, or if its source has died or sends nothing.
  *
+ * KEPT DATA
+ *   Replaced data are kept if they have writes that no other node has. The whole directory is kept,
+ *   because WAL alone does not show which rows were written. It takes the space that the copy
+ *   needed anyway:
+ *
+ *      DATADIR/pgsql_tmp_hotwarm.kept-DATE     PostgreSQL excludes it from base backups
+ *
+ *   A server can be started on it to read the data. Only the latest one is kept.
+ *
+ *   A rewind and a copy in place keep only the diverged WAL, under a name of the same form.
+ *   The agent never removes that.
+ *
  * INVARIANTS (tests/ocf/run-pgsql-rejoin)
  *   The old data are unchanged until the job is complete.
  *   The node's configuration, certificates and logs stay.
@@ -32,10 +44,13 @@ int pgsql_copy_receive(const struct database *database,
                        const struct driver_status *old, bool rewinds);
 
 /* Gives lost+found to the server's user: a copy fails at a directory that it cannot read. */
-void pgsql_copy_allow(const struct ocf *ocf, const struct pgsql_paths *paths);
+void pgsql_copy_allow(const struct pgsql_paths *paths);
 
 /* Removes a copy in progress, or a complete one that is not needed. The server must be
  * running. */
-void pgsql_copy_drop(const struct ocf *ocf, const struct pgsql_paths *paths);
+void pgsql_copy_drop(const struct pgsql_paths *paths);
+
+/* Removes all of the kept data but pg_wal, if less than a tenth of the disk is free. */
+void pgsql_copy_shrink_kept(const struct pgsql_paths *paths);
 
 #endif

@@ -146,17 +146,6 @@ static void add_unarchived(struct pgsql_conn *conn, struct details *details)
         details_add(details, "progress", pgsql_conn_text(conn, "text"));
 }
 
-static void report_slots(struct pgsql_session *session, bool promoted)
-{
-    pgsql_conn_set_deadline(
-        session->conn,
-        budget_within_ms(session->database, BUDGET_WAIT, DETAILS_WAIT_MS));
-    if (promoted && pgsql_start_is_primary(&session->paths))
-        pgsql_slot_list_report_lost(session);
-    else
-        pgsql_slots_list(session);
-}
-
 void pgsql_describe(void *context, struct details *details)
 {
     struct pgsql_session *session = context;
@@ -188,5 +177,11 @@ void pgsql_describe(void *context, struct details *details)
         add_settings(conn, details->settings);
         pgsql_hba_add_invalid(&session->paths, conn, details->settings);
     }
-    report_slots(session, details->promoted);
+    pgsql_conn_set_deadline(
+        conn,
+        budget_within_ms(session->database, BUDGET_WAIT, DETAILS_WAIT_MS));
+    if (details->promoted && pgsql_start_is_primary(&session->paths))
+        pgsql_slot_list_report_lost(session);
+    else
+        pgsql_slots_list(session);
 }

@@ -68,7 +68,7 @@ static void terminate_readers(struct pgsql_session *session)
 
 static bool is_paused(struct pgsql_session *session)
 {
-    return pgsql_conn_holds(session->conn, "pg_is_wal_replay_paused()");
+    return PGSQL_CONN_HOLDS(session->conn, "pg_is_wal_replay_paused()");
 }
 
 /* May restart the server. Returns as pgsql_session_await. */
@@ -151,7 +151,7 @@ static int finish_replay(struct pgsql_session *session)
 static bool is_end_in_doubt(struct pgsql_session *session)
 {
     return !pgsql_installation_is_tested(&session->paths) &&
-           !pgsql_conn_holds(session->conn,
+           !PGSQL_CONN_HOLDS(session->conn,
                              "pg_last_wal_replay_lsn() >= "
                              "coalesce(pg_last_wal_receive_lsn(), '0/0')");
 }
@@ -163,24 +163,19 @@ static bool remove_later_histories(struct pgsql_session *session, bool *removed)
 {
     struct pgsql_conn *conn = session->conn;
     char name[64];
-    unsigned timeline;
 
     *removed = false;
-    if (!pgsql_conn_query(conn, "IDENTIFY_SYSTEM"))
-        return false;
-    timeline = (unsigned)pgsql_conn_number(conn, "timeline");
-    if (!pgsql_conn_query(conn,
+    if (!pgsql_conn_query(conn, "IDENTIFY_SYSTEM") ||
+        !pgsql_conn_query(conn,
                           "SELECT name FROM pg_ls_waldir() WHERE name ~ "
                           "'^[0-9A-F]{8}[.]history$' AND name > '%08X.history'",
-                          timeline))
+                          (unsigned)pgsql_conn_number(conn, "timeline")))
         return false;
-    do {
-        if (*pgsql_conn_text(conn, "name") == '\0')
-            break;
+    for (; *pgsql_conn_text(conn, "name") != '\0'; pgsql_conn_next(conn)) {
         snprintf(name, sizeof name, "pg_wal/%.20s",
                  pgsql_conn_text(conn, "name"));
         *removed = smallfile_remove(&session->paths.dir, name) == 0 || *removed;
-    } while (pgsql_conn_next(conn));
+    }
     return true;
 }
 
@@ -206,17 +201,14 @@ static int stop_writes(struct pgsql_session *session)
         return pgsql_session_restart(session);
     }
     rc = pgsql_session_attach(session);
+    if (rc == 0 && !session->unready &&
+        !pgsql_conn_query(session->conn,
+                          "SELECT pg_is_in_recovery()::int AS standby"))
+        rc = pgsql_session_query_failed(session);
     if (rc == EBUSY || (rc == 0 && session->unready))
         return demote_by_restart(session, rc);
-    if (rc != 0)
+    if (rc != 0 || pgsql_conn_number(session->conn, "standby") == 1)
         return rc;
-    if (!pgsql_conn_query(session->conn,
-                          "SELECT pg_is_in_recovery()::int AS standby")) {
-        rc = pgsql_session_query_failed(session);
-        return rc == EBUSY ? demote_by_restart(session, rc) : rc;
-    }
-    if (pgsql_conn_number(session->conn, "standby") == 1)
-        return 0;
     pgsql_shutdown_prepare(session);
     return pgsql_session_restart(session);
 }
@@ -229,7 +221,7 @@ static int demote(void *context)
 
     if (rc != 0 || session->unready)
         return rc;
-    pgsql_copy_allow(session->ocf, &session->paths);
+    pgsql_copy_allow(&session->paths);
     pgsql_paths_remove(&session->paths, PGSQL_FILE("refused"));
     if (!pgsql_session_set(session, "primary_conninfo", "") ||
         !pgsql_session_set(session, "restore_command", "") ||
@@ -271,11 +263,10 @@ static int set_source(struct pgsql_session *session, const char *node)
 
     if (!pgsql_slots_mark_stale(session))
         return 1;
-    pgsql_start_mark_standby(session->ocf, &session->paths);
+    pgsql_start_mark_standby(&session->paths);
     pgsql_session_conninfo(session, node, session->database->self, conninfo);
     if (session->unready)
-        return pgsql_unready_follow(session->ocf, &session->paths, conninfo) !=
-               OCF_SUCCESS;
+        return pgsql_unready_follow(&session->paths, conninfo) != OCF_SUCCESS;
     pgsql_slots_follow(session, node);
     return clear_cluster_name(session) &&
                    pgsql_session_set(session, "primary_conninfo", conninfo) &&
@@ -303,8 +294,8 @@ static int prove_origin(struct pgsql_session *session, const char *node)
         return rc;
     pgsql_position_end(&position, &end);
     pgsql_session_conninfo(session, node, "hotwarm", conninfo);
-    if (PGSQL_SCRIPT(session->ocf, paths, "prove", paths->bin, paths->data,
-                     conninfo, end.timeline, end.lsn) != OCF_SUCCESS)
+    if (PGSQL_SCRIPT(paths, "prove", paths->bin, paths->data, conninfo,
+                     end.timeline, end.lsn) != OCF_SUCCESS)
         return database_trouble(session->database,
                                 "cannot compare the WAL with that of %s", node);
     smallfile_read(&paths->dir, "hotwarm.origin", origin, sizeof origin);
@@ -326,8 +317,7 @@ static int set_source_if_same(struct pgsql_session *session, const char *node)
         return database_trouble(session->database, "%s", trouble);
     if (origin == PGSQL_RECEIVER_SAME)
         return set_source(session, node);
-    return pgsql_paths_write(session->ocf, &session->paths,
-                             PGSQL_FILE("refused"), node);
+    return pgsql_paths_write(&session->paths, PGSQL_FILE("refused"), node);
 }
 
 /* For an isolated server that accepts queries. */
@@ -354,7 +344,7 @@ static int follow(void *context, const char *node)
     if (rc != 0)
         return rc;
     /* An unused copy would be out of date when the next one is needed. */
-    pgsql_copy_drop(session->ocf, &session->paths);
+    pgsql_copy_drop(&session->paths);
     if (session->unready)
         return set_source(session, node);
     rc = prepare_to_follow(session);
@@ -372,7 +362,7 @@ static int follow_successor(void *context, const char *node)
     if (session->conn == NULL ||
         pgsql_paths_has(&session->paths, PGSQL_FILE("unproven")))
         return follow(session, node);
-    pgsql_copy_drop(session->ocf, &session->paths);
+    pgsql_copy_drop(&session->paths);
     rc = prepare_to_follow(session);
     return rc != 0 ? rc : set_source(session, node);
 }
@@ -416,7 +406,7 @@ static int fetch(void *context, const char *node, const struct position *until)
         poll(NULL, 0, PAUSE_MS);
     }
     if (rc == 0)
-        rc = pgsql_conn_holds(
+        rc = PGSQL_CONN_HOLDS(
                  session->conn,
                  "SELECT status = 'streaming' FROM pg_stat_wal_receiver")
                  ? EINPROGRESS
@@ -478,7 +468,7 @@ static int rebuild(void *context, const char *node,
     if (rc == 0 && budget_is_spent(session->database, BUDGET_STOP))
         return EINPROGRESS;
     if (rc == 0)
-        pgsql_copy_drop(session->ocf, &session->paths);
+        pgsql_copy_drop(&session->paths);
     return rc == EBUSY ? EINPROGRESS : rc;
 }
 
@@ -511,15 +501,14 @@ static int record_term(struct pgsql_session *session, uint64_t term)
     snprintf(name, sizeof name, "pg_wal/%08X.history",
              (unsigned)pgsql_conn_number(conn, "timeline"));
     if (smallfile_append(&session->paths.dir, name, comment) != 0)
-        return pgsql_paths_write_failed(session->ocf, &session->paths, name);
+        return pgsql_paths_write_failed(&session->paths, name);
     if (ocf_given(session->ocf, PGSQL_RESTORE) &&
-        PGSQL_SCRIPT(session->ocf, &session->paths, "reserve",
-                     session->paths.data, pgsql_conn_text(conn, "timeline"),
+        PGSQL_SCRIPT(&session->paths, "reserve", session->paths.data,
+                     pgsql_conn_text(conn, "timeline"),
                      ocf_text(session->ocf, PGSQL_RESTORE),
                      PGSQL_SCRIPT_ARCHIVE_S) != OCF_SUCCESS)
         return 1;
-    return pgsql_start_mark_primary(session->ocf, &session->paths) !=
-           OCF_SUCCESS;
+    return pgsql_start_mark_primary(&session->paths) != OCF_SUCCESS;
 }
 
 static int promote_in_place(struct pgsql_session *session)
@@ -532,11 +521,10 @@ static int promote_in_place(struct pgsql_session *session)
         pgsql_conn_query(conn, "SELECT pg_is_in_recovery()::int AS standby")) {
         if (pgsql_conn_number(conn, "standby") == 0)
             return 0;
-        if (budget_is_spent(session->database, BUDGET_LAST)) {
-            ocf_reason(session->ocf, "the promotion timed out while the server "
-                                     "was still in recovery: see its log");
-            return 1;
-        }
+        if (budget_is_spent(session->database, BUDGET_LAST))
+            return OCF_FAIL(session->ocf, 1,
+                            "the promotion timed out while the server was "
+                            "still in recovery: see its log");
         poll(NULL, 0, PAUSE_MS);
     }
     return pgsql_session_fail(session, "cannot query the server");
@@ -559,7 +547,7 @@ static int promote_by_restart(struct pgsql_session *session,
     if (rc != 0)
         return rc;
     if (!pgsql_conn_query(session->conn, "CHECKPOINT") ||
-        !pgsql_hba_refresh(session->ocf, &session->paths, session->conn) ||
+        !pgsql_hba_refresh(&session->paths, session->conn) ||
         !pgsql_session_reload(session))
         return pgsql_session_fail(session, "cannot admit clients");
     return 0;
@@ -577,7 +565,7 @@ static void await_standby(struct pgsql_session *session)
         ocf_given(session->ocf, DATABASE_RESUME))
         return;
     while (ocf_now_ms() < until_ms &&
-           pgsql_conn_holds(
+           PGSQL_CONN_HOLDS(
                session->conn,
                "SELECT current_setting('synchronous_standby_names') <> '' AND "
                "count(*) = 0 FROM pg_stat_get_wal_senders() "
@@ -601,7 +589,7 @@ static int make_writable(struct pgsql_session *session, uint64_t term)
         rc = record_term(session, term);
     if (rc != 0)
         return rc;
-    pgsql_copy_drop(session->ocf, &session->paths);
+    pgsql_copy_drop(&session->paths);
     pgsql_paths_remove(&session->paths, PGSQL_FILE("unproven"));
     restarts = pgsql_start_has_unlogged(&session->paths) ||
                pgsql_paths_has(&session->paths, PGSQL_FILE("held"));
@@ -621,8 +609,7 @@ static int make_writable(struct pgsql_session *session, uint64_t term)
         await_standby(session);
     pgsql_slots_mark_own(session);
     /* In data that an administrator copied, the role may be missing or have another password. */
-    if (!pgsql_account_change_role(session->ocf, &session->paths, session->conn,
-                                   0))
+    if (!pgsql_account_change_role(&session->paths, session->conn, 0))
         return *pgsql_conn_error(session->conn) == '\0' ||
                pgsql_session_fail(session, "repuser");
     pgsql_slot_copies_store(session);
@@ -637,7 +624,7 @@ static int promote(void *context, uint64_t term)
     int rc = make_writable(session, term);
 
     if (rc == 1 && session->found)
-        pgsql_full_disk_explain(session->ocf, &session->paths);
+        pgsql_full_disk_explain(&session->paths);
     return rc;
 }
 

@@ -26,8 +26,7 @@ struct slot_state {
 struct wal {
     uint64_t segment_bytes; /* 0: it has no segment */
     uint64_t count, oldest;
-    uint64_t checkpoint; /* the first one that recovery needs */
-    uint64_t older;      /* how many files precede that */
+    uint64_t older; /* how many precede the first one that recovery needs */
 };
 
 /* --- the WAL --- */
@@ -84,9 +83,8 @@ static void read_wal(const struct pgsql_paths *paths, struct wal *wal)
         digits = strtoull(entry->d_name + 8, NULL, 16);
         number =
             (digits >> 32 << 32) / wal->segment_bytes + (digits & UINT32_MAX);
-        wal->checkpoint = redo / wal->segment_bytes;
         wal->count++;
-        wal->older += number < wal->checkpoint;
+        wal->older += number < redo / wal->segment_bytes;
         if (number < wal->oldest)
             wal->oldest = number;
     }
@@ -214,24 +212,20 @@ bool pgsql_full_disk_describe(const struct pgsql_paths *paths,
     return full;
 }
 
-void pgsql_full_disk_explain(const struct ocf *ocf,
-                             const struct pgsql_paths *paths)
+bool pgsql_full_disk_explain(const struct pgsql_paths *paths)
 {
     char text[DISK_TEXT_BYTES];
 
-    if (pgsql_full_disk_describe(paths, text))
-        ocf_reason(ocf, "%s", text);
+    return pgsql_full_disk_describe(paths, text) &&
+           OCF_FAIL(paths->ocf, true, "%s", text);
 }
 
-bool pgsql_full_disk_refuse(const struct ocf *ocf,
-                            const struct pgsql_paths *paths)
+bool pgsql_full_disk_refuse(const struct pgsql_paths *paths)
 {
-    char wal[PATH_BYTES], text[DISK_TEXT_BYTES];
+    char wal[PATH_BYTES];
 
     snprintf(wal, sizeof wal, "%s/pg_wal", paths->data);
-    if ((!disk_lacks(paths->data, DISK_ENOUGH_BYTES) &&
-         !disk_lacks(wal, DISK_ENOUGH_BYTES)) ||
-        !pgsql_full_disk_describe(paths, text))
-        return false;
-    return OCF_FAIL(ocf, true, "%s", text);
+    return (disk_lacks(paths->data, DISK_ENOUGH_BYTES) ||
+            disk_lacks(wal, DISK_ENOUGH_BYTES)) &&
+           pgsql_full_disk_explain(paths);
 }

@@ -22,12 +22,10 @@
 bool pgsql_full_disk_describe(const struct pgsql_paths *paths,
                               char text[DISK_TEXT_BYTES]);
 
-/* After a failure: makes that text the reason, if there is one. */
-void pgsql_full_disk_explain(const struct ocf *ocf,
-                             const struct pgsql_paths *paths);
+/* After a failure: makes that text the reason, if there is one. Returns whether there is. */
+bool pgsql_full_disk_explain(const struct pgsql_paths *paths);
 
 /* As disk_refuse, for both disks. */
-bool pgsql_full_disk_refuse(const struct ocf *ocf,
-                            const struct pgsql_paths *paths);
+bool pgsql_full_disk_refuse(const struct pgsql_paths *paths);
 
 #endif

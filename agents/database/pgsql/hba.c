@@ -41,27 +41,20 @@ static bool list_peers(const struct ocf *ocf, bool tls, char peers[PEERS_BYTES])
     return nodes.count > 0;
 }
 
-static int admit(const struct ocf *ocf, const struct pgsql_paths *paths,
-                 const char *peers)
-{
-    return PGSQL_SCRIPT(ocf, paths, "admit", paths->bin, paths->data,
-                        paths->config, peers);
-}
-
 /* Assumes that ssl is as before. The first refresh corrects that. */
-int pgsql_hba_write(const struct ocf *ocf, const struct pgsql_paths *paths)
+int pgsql_hba_write(const struct pgsql_paths *paths)
 {
     char head[HEAD_BYTES], peers[PEERS_BYTES];
 
     smallfile_read(&paths->dir, hba_file, head, sizeof head);
-    list_peers(ocf, strstr(head, "\n# For hostssl ") != NULL, peers);
-    return admit(ocf, paths, peers);
+    list_peers(paths->ocf, strstr(head, "\n# For hostssl ") != NULL, peers);
+    return PGSQL_SCRIPT(paths, "admit", paths->bin, paths->data, paths->config,
+                        peers);
 }
 
 /* The inode and the ctime identify a version of pg_hba.conf. Comparing times would miss an
  * older file that is put back, or linked to. */
-bool pgsql_hba_refresh(const struct ocf *ocf, const struct pgsql_paths *paths,
-                       struct pgsql_conn *conn)
+bool pgsql_hba_refresh(const struct pgsql_paths *paths, struct pgsql_conn *conn)
 {
     char head[HEAD_BYTES], wanted[HEAD_BYTES], peers[PEERS_BYTES];
     char path[LINE_BYTES];
@@ -70,14 +63,15 @@ bool pgsql_hba_refresh(const struct ocf *ocf, const struct pgsql_paths *paths,
     if (!smallfile_read(&paths->dir, hba_file, head, sizeof head) ||
         sscanf(head, "# Made from %511[^\n:]", path) != 1 ||
         stat(path, &source) != 0 || !pgsql_conn_query(conn, "SHOW ssl") ||
-        !list_peers(ocf, strcmp(pgsql_conn_text(conn, "ssl"), "on") == 0,
+        !list_peers(paths->ocf, strcmp(pgsql_conn_text(conn, "ssl"), "on") == 0,
                     peers))
         return false;
     snprintf(wanted, sizeof wanted, " (%ju %jd.%09ld)\n# For %s\n",
              (uintmax_t)source.st_ino, (intmax_t)source.st_ctim.tv_sec,
              source.st_ctim.tv_nsec, peers);
     return strstr(head, wanted) == NULL &&
-           admit(ocf, paths, peers) == OCF_SUCCESS;
+           PGSQL_SCRIPT(paths, "admit", paths->bin, paths->data, paths->config,
+                        peers) == OCF_SUCCESS;
 }
 
 /* The number of lines before the rules of pg_hba.conf. */

@@ -17,11 +17,11 @@
 #include "agents/database/report/settings.h"
 
 /* Before a start. Returns an enum ocf_exit, with a reason. */
-int pgsql_hba_write(const struct ocf *ocf, const struct pgsql_paths *paths);
+int pgsql_hba_write(const struct pgsql_paths *paths);
 
 /* Rewrites the file if pg_hba.conf, the list of nodes or the setting ssl has changed. If true,
  * the server must reload. */
-bool pgsql_hba_refresh(const struct ocf *ocf, const struct pgsql_paths *paths,
+bool pgsql_hba_refresh(const struct pgsql_paths *paths,
                        struct pgsql_conn *conn);
 
 /* Adds the first line of pg_hba.conf that would keep the server from starting. */

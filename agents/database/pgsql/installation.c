@@ -10,19 +10,11 @@
 
 enum { OLDEST = 15, NEWEST_TESTED = 18, VERSION_MS = 5000 };
 
-unsigned pgsql_installation_data_version(const struct pgsql_paths *paths)
-{
-    char text[16];
-
-    smallfile_read(&paths->dir, "PG_VERSION", text, sizeof text);
-    return (unsigned)strtoul(text, NULL, 10);
-}
-
 bool pgsql_installation_is_tested(const struct pgsql_paths *paths)
 {
     const char *tested = getenv("HOTWARM_PGSQL_TESTED");
 
-    return pgsql_installation_data_version(paths) <=
+    return pgsql_paths_version(paths) <=
            (tested != NULL ? strtoul(tested, NULL, 10) : NEWEST_TESTED);
 }
 
@@ -33,7 +25,7 @@ static bool is_old(unsigned version)
 
 bool pgsql_installation_has_old_data(const struct pgsql_paths *paths)
 {
-    return is_old(pgsql_installation_data_version(paths));
+    return is_old(pgsql_paths_version(paths));
 }
 
 /* 0 if it is not known. */
@@ -55,26 +47,10 @@ static unsigned server_version(const struct pgsql_paths *paths)
                          : 0;
 }
 
-/* Without it, each rewind becomes a full copy. */
-static bool lacks_waldump(const struct pgsql_paths *paths,
-                          char why[PGSQL_INSTALLATION_WHY_BYTES])
-{
-    char path[PGSQL_PATHS_BYTES + 16];
-
-    snprintf(path, sizeof path, "%s/pg_waldump", paths->bin);
-    if (access(path, X_OK) == 0)
-        return false;
-    snprintf(why, PGSQL_INSTALLATION_WHY_BYTES,
-             "%s is missing: install it (RHEL: dnf install postgresql-contrib)",
-             path);
-    return true;
-}
-
-bool pgsql_installation_is_unfit(const struct ocf *ocf,
-                                 const struct pgsql_paths *paths,
+bool pgsql_installation_is_unfit(const struct pgsql_paths *paths,
                                  char why[PGSQL_INSTALLATION_WHY_BYTES])
 {
-    unsigned data = pgsql_installation_data_version(paths);
+    unsigned data = pgsql_paths_version(paths);
     unsigned version =
         data > 0 || paths->bin[0] == '\0' ? data : server_version(paths);
 
@@ -85,27 +61,32 @@ bool pgsql_installation_is_unfit(const struct ocf *ocf,
                  version, OLDEST, data > 0 ? ", and run pg_upgrade" : "");
         return true;
     }
-    if (paths->bin[0] == '\0' || !lacks_waldump(paths, why))
+    /* Without it, each rewind becomes a full copy. */
+    if (paths->bin[0] == '\0' ||
+        pgsql_paths_can(paths->bin, "pg_waldump", X_OK))
         return false;
+    snprintf(why, PGSQL_INSTALLATION_WHY_BYTES,
+             "%s/pg_waldump is missing: install it (RHEL: dnf install "
+             "postgresql-contrib)",
+             paths->bin);
     /* A database that the cluster already runs must not stay down for that. */
     if (!pgsql_paths_has(paths, "hotwarm.origin"))
         return true;
-    ocf_log(ocf, LOG_WARNING, "%s", why);
+    ocf_log(paths->ocf, LOG_WARNING, "%s", why);
     return false;
 }
 
-int pgsql_installation_check(const struct ocf *ocf,
-                             const struct pgsql_paths *paths)
+int pgsql_installation_check(const struct pgsql_paths *paths)
 {
     char why[PGSQL_INSTALLATION_WHY_BYTES];
 
     if (!pgsql_installation_is_tested(paths))
-        ocf_log(ocf, LOG_WARNING,
+        ocf_log(paths->ocf, LOG_WARNING,
                 PGSQL_INSTALLATION_UNTESTED
                 ", so an old primary gets a full "
                 "copy, and only failover slots survive a failover: upgrade "
                 "hotwarm");
-    if (!pgsql_installation_is_unfit(ocf, paths, why))
+    if (!pgsql_installation_is_unfit(paths, why))
         return OCF_SUCCESS;
-    return OCF_FAIL(ocf, OCF_ERR_INSTALLED, "%s", why);
+    return OCF_FAIL(paths->ocf, OCF_ERR_INSTALLED, "%s", why);
 }

@@ -22,9 +22,6 @@
 
 enum { PGSQL_INSTALLATION_WHY_BYTES = 512 };
 
-/* The major version of the data; 0 if there are none. */
-unsigned pgsql_installation_data_version(const struct pgsql_paths *paths);
-
 #define PGSQL_INSTALLATION_UNTESTED                                            \
     "this version of PostgreSQL is newer than the tested ones"
 bool pgsql_installation_is_tested(const struct pgsql_paths *paths);
@@ -32,12 +29,10 @@ bool pgsql_installation_is_tested(const struct pgsql_paths *paths);
 bool pgsql_installation_has_old_data(const struct pgsql_paths *paths);
 
 /* True, with `why`, if a start would be refused. Without `paths->bin`, it checks only the data. */
-bool pgsql_installation_is_unfit(const struct ocf *ocf,
-                                 const struct pgsql_paths *paths,
+bool pgsql_installation_is_unfit(const struct pgsql_paths *paths,
                                  char why[PGSQL_INSTALLATION_WHY_BYTES]);
 
 /* The same, as an enum ocf_exit with a reason. */
-int pgsql_installation_check(const struct ocf *ocf,
-                             const struct pgsql_paths *paths);
+int pgsql_installation_check(const struct pgsql_paths *paths);
 
 #endif

@@ -11,35 +11,6 @@
 #include "agents/database/pgsql/paths.h"
 #include "agents/database/report/inventory.h"
 
-/* In every version, pg_control begins with the system identifier. */
-static void read_identity(const struct pgsql_paths *paths,
-                          struct inventory *inventory)
-{
-    uint64_t system = pgsql_paths_control(paths).system;
-
-    if (system != 0)
-        snprintf(inventory->identity, sizeof inventory->identity, "%" PRIu64,
-                 system);
-}
-
-/* The server may have another port than the resource. */
-static struct pgsql_conn *connect_to(const struct database *database,
-                                     const struct pgsql_paths *paths,
-                                     char why[PGSQL_CONN_WHY_BYTES])
-{
-    char directory[PGSQL_PATHS_BYTES];
-    struct pgsql_conn_local local = {
-        .directory = directory,
-        .port = pgsql_paths_socket(paths, directory),
-        .database = "postgres",
-        .user = ocf_text(database->ocf, PGSQL_PGDBA),
-        .uid = paths->dir.uid,
-        .version = pgsql_installation_data_version(paths)};
-    bool refused;
-
-    return pgsql_conn_open(&local, database->deadline_ms, &refused, why);
-}
-
 static bool read_replication(const struct database *database,
                              struct pgsql_conn *conn,
                              struct inventory *inventory)
@@ -113,8 +84,7 @@ static bool read_overrides(const struct database *database,
     if (!pgsql_conn_query(conn, overridden, quoted[0], quoted[1], quoted[2],
                           sync, sync))
         return false;
-    for (bool more = *pgsql_conn_text(conn, "line") != '\0'; more;
-         more = pgsql_conn_next(conn))
+    for (; *pgsql_conn_text(conn, "line") != '\0'; pgsql_conn_next(conn))
         inventory_add_override(inventory, pgsql_conn_text(conn, "line"));
     return true;
 }
@@ -123,8 +93,11 @@ void pgsql_inventory_take(const struct database *database,
                           struct inventory *inventory)
 {
     char why[PGSQL_CONN_WHY_BYTES], unfit[PGSQL_INSTALLATION_WHY_BYTES];
+    char directory[PGSQL_PATHS_BYTES];
     struct pgsql_paths paths;
     struct pgsql_conn *conn;
+    uint64_t system;
+    bool refused;
 
     if (!pgsql_paths_find_data(database->ocf, &paths) ||
         access(paths.data, F_OK) != 0) {
@@ -136,9 +109,14 @@ void pgsql_inventory_take(const struct database *database,
                   !pgsql_paths_has(&paths, "PG_VERSION")      ? "empty"
                   : pgsql_paths_has(&paths, "standby.signal") ? "standby"
                                                               : "primary");
-    read_identity(&paths, inventory);
-    pgsql_paths_find_programs(database->ocf, &paths);
-    if (pgsql_installation_is_unfit(database->ocf, &paths, unfit))
+    /* In every version, pg_control begins with the system identifier. */
+    system = pgsql_paths_control(&paths).system;
+    if (system != 0)
+        snprintf(inventory->identity, sizeof inventory->identity, "%" PRIu64,
+                 system);
+    if (!pgsql_paths_find_programs(&paths))
+        paths.bin[0] = '\0';
+    if (pgsql_installation_is_unfit(&paths, unfit))
         inventory_set(inventory->refusal, unfit);
     /* Such a server does not count as the resource's, and would refuse the connection. */
     if (pgsql_installation_has_old_data(&paths)) {
@@ -148,7 +126,10 @@ void pgsql_inventory_take(const struct database *database,
     }
     if (!inventory->running)
         return;
-    conn = connect_to(database, &paths, why);
+    /* The server may have another port than the resource. */
+    conn = pgsql_conn_open(&paths, directory,
+                           pgsql_paths_socket(&paths, directory), "postgres",
+                           database->deadline_ms, &refused, why);
     if (conn == NULL || !read_replication(database, conn, inventory) ||
         !read_overrides(database, conn, inventory))
         inventory_warn(inventory, "The server cannot be queried: %s.",

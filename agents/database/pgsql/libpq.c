@@ -104,10 +104,17 @@ static bool await(struct pgsql_libpq *conn, short events)
            set_error(conn, "no answer in time");
 }
 
-static bool handshake(struct pgsql_libpq *conn)
+static bool connect_to(struct pgsql_libpq *conn, const char *conninfo,
+                       const char *replication)
 {
+    const char *const names[] = {"dbname", "replication", NULL};
+    const char *const values[] = {conninfo, replication, NULL};
     PostgresPollingStatusType next = PGRES_POLLING_WRITING;
 
+    conn->pq = library.PQconnectStartParams(names, values, 1);
+    if (conn->pq == NULL)
+        abort();
+    library.PQsetNoticeProcessor(conn->pq, ignore_notice, NULL);
     while (next != PGRES_POLLING_OK) {
         if (library.PQstatus(conn->pq) == CONNECTION_BAD ||
             next == PGRES_POLLING_FAILED)
@@ -117,19 +124,6 @@ static bool handshake(struct pgsql_libpq *conn)
         next = library.PQconnectPoll(conn->pq);
     }
     return true;
-}
-
-static bool connect_to(struct pgsql_libpq *conn, const char *conninfo,
-                       const char *replication)
-{
-    const char *const names[] = {"dbname", "replication", NULL};
-    const char *const values[] = {conninfo, replication, NULL};
-
-    conn->pq = library.PQconnectStartParams(names, values, 1);
-    if (conn->pq == NULL)
-        abort();
-    library.PQsetNoticeProcessor(conn->pq, ignore_notice, NULL);
-    return handshake(conn);
 }
 
 /* The password file and any certificates belong to the server's user. */

@@ -21,7 +21,6 @@ driver_sources += \
 	agents/database/pgsql/inventory.c agents/database/pgsql/inventory.h \
 	agents/database/pgsql/hba.c agents/database/pgsql/hba.h \
 	agents/database/pgsql/libpq.c agents/database/pgsql/libpq.h \
-	agents/database/pgsql/old_data.c agents/database/pgsql/old_data.h \
 	agents/database/pgsql/param.c agents/database/pgsql/param.h \
 	agents/database/pgsql/paths.c agents/database/pgsql/paths.h \
 	agents/database/pgsql/position.c agents/database/pgsql/position.h \

@@ -34,12 +34,12 @@ static bool find_newest(const char *pattern, char path[PGSQL_PATHS_BYTES])
     return best > 0;
 }
 
-static bool has_file(const char *directory, const char *name)
+bool pgsql_paths_can(const char *directory, const char *name, int mode)
 {
     char path[2 * PGSQL_PATHS_BYTES];
 
     snprintf(path, sizeof path, "%s/%s", directory, name);
-    return access(path, F_OK) == 0;
+    return access(path, mode) == 0;
 }
 
 static const char plain_default[] = "/var/lib/pgsql/data";
@@ -48,22 +48,20 @@ static const char plain_default[] = "/var/lib/pgsql/data";
  * contain nothing but pgsql_tmp_hotwarm. */
 static int rank(const char *directory)
 {
-    if (has_file(directory, "hotwarm.origin") ||
-        has_file(directory, "pgsql_tmp_hotwarm"))
-        return has_file(directory, "postmaster.pid") ? 3 : 2;
+    if (pgsql_paths_can(directory, "hotwarm.origin", F_OK) ||
+        pgsql_paths_can(directory, "pgsql_tmp_hotwarm", F_OK))
+        return pgsql_paths_can(directory, "postmaster.pid", F_OK) ? 3 : 2;
     return strcmp(directory, plain_default) != 0 ||
-           has_file(directory, "PG_VERSION");
+           pgsql_paths_can(directory, "PG_VERSION", F_OK);
 }
 
-/* False if `other` is equally likely. */
-static bool find_default(struct pgsql_paths *paths,
-                         char other[PGSQL_PATHS_BYTES])
+/* False if `paths->rival` is equally likely. */
+static bool find_default(struct pgsql_paths *paths)
 {
     glob_t found = {0};
     int best = 0;
 
     snprintf(paths->data, sizeof paths->data, "%s", plain_default);
-    other[0] = '\0';
     glob("/var/lib/{postgresql/[0-9]*/main,pgsql/[0-9]*/data,pgsql/data}",
          GLOB_BRACE, NULL, &found);
     for (size_t i = 0; i < found.gl_pathc; i++) {
@@ -71,43 +69,28 @@ static bool find_default(struct pgsql_paths *paths,
 
         if (each > best) {
             best = each;
-            other[0] = '\0';
+            paths->rival[0] = '\0';
             snprintf(paths->data, sizeof paths->data, "%s", found.gl_pathv[i]);
         } else if (each == best && best > 0) {
-            snprintf(other, PGSQL_PATHS_BYTES, "%s", found.gl_pathv[i]);
+            snprintf(paths->rival, PGSQL_PATHS_BYTES, "%s", found.gl_pathv[i]);
         }
     }
     globfree(&found);
-    return other[0] == '\0';
+    return paths->rival[0] == '\0';
 }
 
-static bool find_data(const struct ocf *ocf, struct pgsql_paths *paths,
-                      char other[PGSQL_PATHS_BYTES])
+bool pgsql_paths_find_data(const struct ocf *ocf, struct pgsql_paths *paths)
 {
     const struct passwd *user = getpwnam(ocf_text(ocf, PGSQL_PGDBA));
     const char *given = ocf_text(ocf, PGSQL_PGDATA);
 
     *paths =
-        (struct pgsql_paths){.dir = {.path = paths->data,
+        (struct pgsql_paths){.ocf = ocf,
+                             .dir = {.path = paths->data,
                                      .uid = user != NULL ? user->pw_uid : 0,
                                      .gid = user != NULL ? user->pw_gid : 0}};
     snprintf(paths->data, sizeof paths->data, "%s", given);
-    return *given != '\0' || find_default(paths, other);
-}
-
-bool pgsql_paths_find_data(const struct ocf *ocf, struct pgsql_paths *paths)
-{
-    char other[PGSQL_PATHS_BYTES];
-
-    return find_data(ocf, paths, other);
-}
-
-static bool has_server(const char *directory)
-{
-    char path[PGSQL_PATHS_BYTES + 16];
-
-    snprintf(path, sizeof path, "%s/postgres", directory);
-    return access(path, X_OK) == 0;
+    return *given != '\0' || find_default(paths);
 }
 
 /* Debian's /usr/bin has only wrappers, which choose a version themselves. */
@@ -119,27 +102,27 @@ static bool try_version(struct pgsql_paths *paths, const char *version)
         return false;
     snprintf(paths->bin, sizeof paths->bin, "/usr/lib/postgresql/%.*s/bin", len,
              version);
-    if (has_server(paths->bin))
+    if (pgsql_paths_can(paths->bin, "postgres", X_OK))
         return true;
     snprintf(paths->bin, sizeof paths->bin, "/usr/pgsql-%.*s/bin", len,
              version);
-    return has_server(paths->bin);
+    return pgsql_paths_can(paths->bin, "postgres", X_OK);
 }
 
 /* Uses the version of the data. Without data, it uses the version in the directory's name,
  * or else the newest one. */
-static bool find_programs(const struct ocf *ocf, struct pgsql_paths *paths)
+bool pgsql_paths_find_programs(struct pgsql_paths *paths)
 {
-    const char *given = ocf_text(ocf, PGSQL_PGCTL);
+    const char *given = ocf_text(paths->ocf, PGSQL_PGCTL);
     const char *slash = strrchr(given, '/');
     const char *number = strpbrk(paths->data, "123456789");
     char version[16];
 
     snprintf(paths->bin, sizeof paths->bin, "%.*s",
              slash != NULL ? (int)(slash - given) : 0, given);
-    if (has_server(paths->bin))
+    if (pgsql_paths_can(paths->bin, "postgres", X_OK))
         return true;
-    if (ocf_given(ocf, PGSQL_PGCTL))
+    if (ocf_given(paths->ocf, PGSQL_PGCTL))
         return false;
     if (smallfile_read(&paths->dir, "PG_VERSION", version, sizeof version)) {
         if (try_version(paths, version))
@@ -147,17 +130,18 @@ static bool find_programs(const struct ocf *ocf, struct pgsql_paths *paths)
     } else if ((number != NULL && try_version(paths, number)) ||
                find_newest("/usr/lib/postgresql/*/bin", paths->bin) ||
                find_newest("/usr/pgsql-*/bin", paths->bin)) {
-        return has_server(paths->bin);
+        return pgsql_paths_can(paths->bin, "postgres", X_OK);
     }
     snprintf(paths->bin, sizeof paths->bin, "/usr/bin");
-    return has_server(paths->bin);
+    return pgsql_paths_can(paths->bin, "postgres", X_OK);
 }
 
-bool pgsql_paths_find_programs(const struct ocf *ocf, struct pgsql_paths *paths)
+unsigned pgsql_paths_version(const struct pgsql_paths *paths)
 {
-    if (!find_programs(ocf, paths))
-        paths->bin[0] = '\0';
-    return paths->bin[0] != '\0';
+    char text[16];
+
+    smallfile_read(&paths->dir, "PG_VERSION", text, sizeof text);
+    return (unsigned)strtoul(text, NULL, 10);
 }
 
 bool pgsql_paths_has_any_version(void)
@@ -166,7 +150,7 @@ bool pgsql_paths_has_any_version(void)
 
     return find_newest("/usr/lib/postgresql/*/bin/postgres", bin) ||
            find_newest("/usr/pgsql-*/bin/postgres", bin) ||
-           has_server("/usr/bin");
+           pgsql_paths_can("/usr/bin", "postgres", X_OK);
 }
 
 static void find_config(const struct ocf *ocf, struct pgsql_paths *paths)
@@ -192,8 +176,7 @@ static void find_config(const struct ocf *ocf, struct pgsql_paths *paths)
 int pgsql_paths_find(const struct ocf *ocf, struct pgsql_paths *paths)
 {
     const char *name = ocf_text(ocf, PGSQL_PGDBA);
-    char other[PGSQL_PATHS_BYTES];
-    bool certain = find_data(ocf, paths, other);
+    bool certain = pgsql_paths_find_data(ocf, paths);
     struct stat info;
 
     if (getpwnam(name) == NULL)
@@ -206,11 +189,11 @@ int pgsql_paths_find(const struct ocf *ocf, struct pgsql_paths *paths)
         return OCF_FAIL(
             ocf, OCF_ERR_INSTALLED,
             "%s or %s? Choose one: pcs resource update %s pgdata=DIR",
-            paths->data, other, ocf_instance(ocf));
+            paths->data, paths->rival, ocf_instance(ocf));
     if (stat(paths->data, &info) != 0 || !S_ISDIR(info.st_mode))
         return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
                         "pgdata=\"%.80s\" is not a directory", paths->data);
-    if (!find_programs(ocf, paths)) {
+    if (!pgsql_paths_find_programs(paths)) {
         if (ocf_given(ocf, PGSQL_PGCTL))
             ocf_reason(ocf, "pgctl=\"%.80s\": postgres is not in its directory",
                        ocf_text(ocf, PGSQL_PGCTL));
@@ -230,15 +213,24 @@ int pgsql_paths_find(const struct ocf *ocf, struct pgsql_paths *paths)
 
 bool pgsql_paths_has(const struct pgsql_paths *paths, const char *name)
 {
-    return has_file(paths->data, name);
+    return pgsql_paths_can(paths->data, name, F_OK);
 }
 
-int pgsql_paths_write(const struct ocf *ocf, const struct pgsql_paths *paths,
-                      const char *name, const char *text)
+int pgsql_paths_write(const struct pgsql_paths *paths, const char *name,
+                      const char *text)
 {
     return smallfile_write(&paths->dir, name, text) == 0
                ? OCF_SUCCESS
-               : pgsql_paths_write_failed(ocf, paths, name);
+               : pgsql_paths_write_failed(paths, name);
+}
+
+bool pgsql_paths_is(const struct pgsql_paths *paths, const char *name,
+                    const char *text)
+{
+    char found[256];
+
+    return smallfile_read(&paths->dir, name, found, sizeof found) &&
+           strcmp(found, text) == 0;
 }
 
 bool pgsql_paths_note(const struct pgsql_paths *paths, const char *name,
@@ -307,9 +299,8 @@ int pgsql_paths_process(const struct pgsql_paths *paths, const char *pid_file,
                : 0;
 }
 
-int pgsql_paths_write_failed(const struct ocf *ocf,
-                             const struct pgsql_paths *paths, const char *name)
+int pgsql_paths_write_failed(const struct pgsql_paths *paths, const char *name)
 {
-    return OCF_FAIL(ocf, OCF_ERR_GENERIC, "cannot write %s/%s: %s", paths->data,
-                    name, result_text(errno));
+    return OCF_FAIL(paths->ocf, OCF_ERR_GENERIC, "cannot write %s/%s: %s",
+                    paths->data, name, result_text(errno));
 }

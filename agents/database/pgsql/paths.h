@@ -38,7 +38,7 @@
  *   direct             `copy`        copy_command has failed; until the next job
  *   fresh              `swap`        a copy has replaced the data; until that is recorded
  *   done, old, new     `swap`        a finished job; tablespaces in their locations; until its end
- *   kept-DATE          `swap`        replaced data or their WAL; see old_data.h
+ *   kept-DATE          `swap`        replaced data or their WAL; see copy.h
  *   inherit            start         the archive may lack earlier WAL; until `archive` has finished
  *   unarchived         `hold`        in pg_wal: WAL for the archive; until `archive` has finished
  *   reserved           `reserve`     in pg_wal: fetched history files; until the next start
@@ -77,8 +77,10 @@
 enum { PGSQL_PATHS_BYTES = 256, PGSQL_PATHS_CONF_BYTES = 65536 };
 
 struct pgsql_paths {
+    const struct ocf *ocf; /* the action that has found them */
     char bin[PGSQL_PATHS_BYTES];
     char data[PGSQL_PATHS_BYTES];
+    char rival[PGSQL_PATHS_BYTES];  /* an equally likely default, or "" */
     char config[PGSQL_PATHS_BYTES]; /* may not exist yet */
     struct smallfile_dir dir; /* points to `data`: do not copy the struct */
 };
@@ -89,19 +91,28 @@ bool pgsql_paths_has_any_version(void);
 /* Returns OCF_SUCCESS, or OCF_ERR_INSTALLED with a reason. */
 int pgsql_paths_find(const struct ocf *ocf, struct pgsql_paths *paths);
 
-/* Sets only `data` and `dir`. Accepts bad parameters and sets no reason. False if the
+/* Leaves out `bin` and `config`. Accepts bad parameters and sets no reason. False if the
  * default directory is ambiguous. */
 bool pgsql_paths_find_data(const struct ocf *ocf, struct pgsql_paths *paths);
 
-/* After that: sets `bin`, to "" if there is no server. Sets no reason. */
-bool pgsql_paths_find_programs(const struct ocf *ocf,
-                               struct pgsql_paths *paths);
+/* After that: sets `bin`. False, without a reason, if there is no server. */
+bool pgsql_paths_find_programs(struct pgsql_paths *paths);
+
+/* The major version of the data; 0 if there are none. */
+unsigned pgsql_paths_version(const struct pgsql_paths *paths);
+
+/* Whether access(2) allows `mode`. */
+bool pgsql_paths_can(const char *directory, const char *name, int mode);
 
 bool pgsql_paths_has(const struct pgsql_paths *paths, const char *name);
 
+/* Whether the file exists, and has exactly that short text. */
+bool pgsql_paths_is(const struct pgsql_paths *paths, const char *name,
+                    const char *text);
+
 /* Returns an enum ocf_exit, with a reason. */
-int pgsql_paths_write(const struct ocf *ocf, const struct pgsql_paths *paths,
-                      const char *name, const char *text);
+int pgsql_paths_write(const struct pgsql_paths *paths, const char *name,
+                      const char *text);
 
 /* Writes the file unless it has that text; a missing one has "". True: it had another. */
 bool pgsql_paths_note(const struct pgsql_paths *paths, const char *name,
@@ -129,7 +140,6 @@ int pgsql_paths_process(const struct pgsql_paths *paths, const char *pid_file,
                         const char *directory);
 
 /* Sets the reason that the file cannot be written, from errno. Returns OCF_ERR_GENERIC. */
-int pgsql_paths_write_failed(const struct ocf *ocf,
-                             const struct pgsql_paths *paths, const char *name);
+int pgsql_paths_write_failed(const struct pgsql_paths *paths, const char *name);
 
 #endif

@@ -25,34 +25,25 @@ enum {
 
 /* --- querying the source --- */
 
-static enum pgsql_receiver_origin query_origin(
-    const struct pgsql_session *session, struct pgsql_libpq *source)
-{
-    char own[PGSQL_POSITION_ORIGIN_BYTES];
-    const char *other;
-
-    if (!smallfile_read(&session->paths.dir, "hotwarm.origin", own,
-                        sizeof own) ||
-        (other = pgsql_libpq_value(source, "SHOW hotwarm.origin")) == NULL)
-        return PGSQL_RECEIVER_UNKNOWN;
-    return strcmp(other, own) == 0 ? PGSQL_RECEIVER_SAME : PGSQL_RECEIVER_OTHER;
-}
-
 /* Returns a connection only if *origin is SAME. */
 static struct pgsql_libpq *connect_to(const struct pgsql_session *session,
                                       const char *source,
                                       enum pgsql_receiver_origin *origin,
                                       char trouble[DRIVER_TROUBLE_BYTES])
 {
-    char why[PGSQL_CONN_WHY_BYTES] = "";
-    const char *cause;
-    struct pgsql_libpq *conn;
-
-    conn = pgsql_session_connect_to(
+    char why[PGSQL_CONN_WHY_BYTES] = "", own[PGSQL_POSITION_ORIGIN_BYTES];
+    const char *cause, *other;
+    struct pgsql_libpq *conn = pgsql_session_connect_to(
         session, source, "true",
         budget_within_ms(session->database, BUDGET_LAST, QUERY_MS), why);
-    *origin =
-        conn != NULL ? query_origin(session, conn) : PGSQL_RECEIVER_UNKNOWN;
+
+    *origin = PGSQL_RECEIVER_UNKNOWN;
+    if (conn != NULL &&
+        smallfile_read(&session->paths.dir, "hotwarm.origin", own,
+                       sizeof own) &&
+        (other = pgsql_libpq_value(conn, "SHOW hotwarm.origin")) != NULL)
+        *origin = strcmp(other, own) == 0 ? PGSQL_RECEIVER_SAME
+                                          : PGSQL_RECEIVER_OTHER;
     if (*origin == PGSQL_RECEIVER_SAME)
         return conn;
     /* libpq's message begins with the address. */
@@ -202,31 +193,12 @@ static bool let_connect(const struct pgsql_session *session, struct sample *now)
     return take_sample(session->conn, now);
 }
 
-/* A missing slot must not cause a copy, so the slot is tried separately. */
-static void explain_no_stream(const struct pgsql_session *session,
-                              const struct sample *now,
-                              struct driver_status *status)
-{
-    char error[DRIVER_TROUBLE_BYTES] = "";
-
-    if (now->slot[0] != '\0' &&
-        is_refused(session, status->source, false, now->slot, &status->position,
-                   now->segment, error)) {
-        status->stopped = true;
-        snprintf(status->trouble, sizeof status->trouble,
-                 "%.200s: ALTER SYSTEM SET primary_slot_name = ''", error);
-    } else {
-        snprintf(status->trouble, sizeof status->trouble,
-                 "not connected to %.80s yet: see the server's log",
-                 status->source);
-    }
-}
-
 static void diagnose(const struct pgsql_session *session,
                      const struct sample *now, uint64_t replayed,
                      struct driver_status *status)
 {
     const size_t size = sizeof status->trouble;
+    char error[DRIVER_TROUBLE_BYTES] = "";
     uint64_t mb = now->behind >> 20;
 
     if (now->paused && pgsql_standby_settings_are_outgrown(session)) {
@@ -237,8 +209,17 @@ static void diagnose(const struct pgsql_session *session,
     } else if (now->paused) {
         snprintf(status->trouble, size,
                  "replay is paused: SELECT pg_wal_replay_resume()");
+    } else if (!now->streaming && now->slot[0] != '\0' &&
+               is_refused(session, status->source, false, now->slot,
+                          &status->position, now->segment, error)) {
+        /* A missing slot must not cause a copy, so the slot is tried separately. */
+        status->stopped = true;
+        snprintf(status->trouble, size,
+                 "%.200s: ALTER SYSTEM SET primary_slot_name = ''", error);
     } else if (!now->streaming) {
-        explain_no_stream(session, now, status);
+        snprintf(status->trouble, size,
+                 "not connected to %.80s yet: see the server's log",
+                 status->source);
     } else if (now->silent_s >= SILENT_S) {
         snprintf(status->trouble, size,
                  "no message from %.80s for %" PRIu64 " seconds",

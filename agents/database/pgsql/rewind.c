@@ -185,7 +185,7 @@ static int patch_all(struct patcher *patcher, const char *data)
 }
 
 /* Acts as the server's user, who wrote the list. */
-int pgsql_rewind_finish(const struct ocf *ocf, const struct pgsql_paths *paths)
+int pgsql_rewind_finish(const struct pgsql_paths *paths)
 {
     struct patcher patcher = {.member = -1, .failed = JOB "/patch"};
     struct as_user user;
@@ -199,18 +199,18 @@ int pgsql_rewind_finish(const struct ocf *ocf, const struct pgsql_paths *paths)
         rc = patch_all(&patcher, paths->data);
     as_user_end(&user);
     if (rc == 0)
-        return PGSQL_SCRIPT(ocf, paths, "end_rewind", paths->data);
-    return OCF_FAIL(ocf, OCF_ERR_GENERIC,
+        return PGSQL_SCRIPT(paths, "end_rewind", paths->data);
+    return OCF_FAIL(paths->ocf, OCF_ERR_GENERIC,
                     "cannot finish the rewind of %s/%s: %s", paths->data,
                     patcher.failed, strerror(rc));
 }
 
-int pgsql_rewind_commit(const struct ocf *ocf, const struct pgsql_paths *paths)
+int pgsql_rewind_commit(const struct pgsql_paths *paths)
 {
     int code;
 
     if (!pgsql_paths_has(paths, JOB "/patch"))
         return OCF_SUCCESS;
-    code = PGSQL_SCRIPT(ocf, paths, "commit_rewind", paths->data);
-    return code == OCF_SUCCESS ? pgsql_rewind_finish(ocf, paths) : code;
+    code = PGSQL_SCRIPT(paths, "commit_rewind", paths->data);
+    return code == OCF_SUCCESS ? pgsql_rewind_finish(paths) : code;
 }

@@ -25,7 +25,7 @@
 
 /* Patches the stopped server's data, if the finished job is a rewind. _finish completes an
  * interrupted commit, if there is one. Both return an enum ocf_exit, with a reason. */
-int pgsql_rewind_commit(const struct ocf *ocf, const struct pgsql_paths *paths);
-int pgsql_rewind_finish(const struct ocf *ocf, const struct pgsql_paths *paths);
+int pgsql_rewind_commit(const struct pgsql_paths *paths);
+int pgsql_rewind_finish(const struct pgsql_paths *paths);
 
 #endif

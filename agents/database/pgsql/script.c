@@ -10,9 +10,10 @@
 /* program_run takes one line of less than 4 kB. */
 enum { ERRORS_BYTES = 4096, LINE_BYTES = 3072, ASK_MS = 30000 };
 
-static void add_quoted(struct buf *command, const char *text)
+static void add_quoted(struct buf *command, const char *before,
+                       const char *text)
 {
-    buf_printf(command, "'");
+    buf_printf(command, "%s'", before);
     for (; *text != '\0'; text++) {
         if (*text == '\'')
             buf_printf(command, "'\\'");
@@ -41,50 +42,43 @@ static const char *find_cause(const char *text)
 }
 
 /* Any other command is passed in a file. Short ones also run on a full disk. */
-static int run(const struct ocf *ocf, const struct pgsql_paths *paths,
-               const char *command)
+static int run(const struct pgsql_paths *paths, const char *command)
 {
     struct buf line = {0};
     int code;
 
     if (strlen(command) < LINE_BYTES && strchr(command, '\n') == NULL)
-        return program_run(ocf, command);
+        return program_run(paths->ocf, command);
     if (smallfile_write(&paths->dir, PGSQL_FILE("command"), command) != 0)
-        return pgsql_paths_write_failed(ocf, paths, PGSQL_FILE("command"));
-    buf_printf(&line, ". ");
-    add_quoted(&line, paths->data);
+        return pgsql_paths_write_failed(paths, PGSQL_FILE("command"));
+    add_quoted(&line, ". ", paths->data);
     buf_printf(&line, "/%s", PGSQL_FILE("command"));
-    buf_u8(&line, '\0');
-    code = program_run(ocf, (const char *)line.data);
+    code = program_run(paths->ocf, buf_text(&line));
     buf_free(&line);
     smallfile_remove(&paths->dir, PGSQL_FILE("command"));
     return code;
 }
 
-int pgsql_script_run(const struct ocf *ocf, const struct pgsql_paths *paths,
+int pgsql_script_run(const struct pgsql_paths *paths,
                      const char *const *arguments)
 {
-    char path[PGSQL_PATHS_BYTES + 32], text[ERRORS_BYTES];
+    char text[ERRORS_BYTES];
     struct buf line = {0};
     const char *cause;
     int code;
 
-    add_quoted(&line, paths_libexec("hotwarm-postgresql"));
-    for (; *arguments != NULL; arguments++) {
-        buf_printf(&line, " ");
-        add_quoted(&line, *arguments);
-    }
-    snprintf(path, sizeof path, "%s/%s", paths->data, PGSQL_FILE("errors"));
-    buf_printf(&line, " 2>");
-    add_quoted(&line, path);
-    buf_u8(&line, '\0');
-    code = run(ocf, paths, (const char *)line.data);
+    add_quoted(&line, "", paths_libexec("hotwarm-postgresql"));
+    for (; *arguments != NULL; arguments++)
+        add_quoted(&line, " ", *arguments);
+    add_quoted(&line, " 2>", paths->data);
+    buf_printf(&line, "/%s", PGSQL_FILE("errors"));
+    code = run(paths, buf_text(&line));
     buf_free(&line);
     if (code != OCF_SUCCESS &&
         smallfile_read(&paths->dir, PGSQL_FILE("errors"), text, sizeof text) &&
         *text != '\0') {
         cause = find_cause(text);
-        ocf_reason(ocf, "%.*s", (int)strcspn(cause, "\n"), cause);
+        ocf_reason(paths->ocf, "%.*s", (int)strcspn(cause, "\n"), cause);
     }
     smallfile_remove(&paths->dir, PGSQL_FILE("errors"));
     return code;

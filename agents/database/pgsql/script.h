@@ -7,10 +7,10 @@
 
 /* Runs hotwarm-postgresql as the server's user. `arguments` ends with NULL. Returns an
  * enum ocf_exit; the reason is the script's error. */
-int pgsql_script_run(const struct ocf *ocf, const struct pgsql_paths *paths,
+int pgsql_script_run(const struct pgsql_paths *paths,
                      const char *const *arguments);
-#define PGSQL_SCRIPT(ocf, paths, ...)                                          \
-    pgsql_script_run(ocf, paths, (const char *const[]){__VA_ARGS__, NULL})
+#define PGSQL_SCRIPT(paths, ...)                                               \
+    pgsql_script_run(paths, (const char *const[]){__VA_ARGS__, NULL})
 
 /* Runs a command that changes nothing: COMMAND BINDIR DATADIR ARGUMENT. Its last line on stderr is in
  * answer->line. False if it fails. */

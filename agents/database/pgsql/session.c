@@ -40,8 +40,8 @@ void pgsql_session_disconnect(struct pgsql_session *session)
 
 int pgsql_session_fail(const struct pgsql_session *session, const char *what)
 {
-    ocf_reason(session->ocf, "%s: %s", what, pgsql_conn_error(session->conn));
-    return 1;
+    return OCF_FAIL(session->ocf, 1, "%s: %s", what,
+                    pgsql_conn_error(session->conn));
 }
 
 int pgsql_session_query_failed(const struct pgsql_session *session)
@@ -71,17 +71,12 @@ static struct pgsql_conn *connect_until(const struct pgsql_session *session,
                                         char why[PGSQL_CONN_WHY_BYTES])
 {
     char directory[PGSQL_PATHS_BYTES];
-    const struct pgsql_conn_local local = {
-        .directory = directory,
-        .port = ocf_number(session->ocf, PGSQL_PGPORT),
-        .database = database,
-        .user = ocf_text(session->ocf, PGSQL_PGDBA),
-        .uid = session->paths.dir.uid,
-        .version = pgsql_installation_data_version(&session->paths)};
 
     pgsql_paths_socket(&session->paths, directory);
     if (directory[0] != '\0')
-        return pgsql_conn_open(&local, until_ms, refused, why);
+        return pgsql_conn_open(&session->paths, directory,
+                               ocf_number(session->ocf, PGSQL_PGPORT), database,
+                               until_ms, refused, why);
     *refused = false;
     snprintf(why, PGSQL_CONN_WHY_BYTES, "the server is starting");
     return NULL;
@@ -185,7 +180,7 @@ static enum startup_state probe(void *context,
             return STARTUP_READY;
         ocf_log(session->ocf, LOG_NOTICE,
                 "aborting the transactions that a crash interrupted");
-        if (pgsql_start_recover(session->ocf, &session->paths) != OCF_SUCCESS)
+        if (pgsql_start_recover(&session->paths) != OCF_SUCCESS)
             return STARTUP_FAILED;
         attempt->waiting_ms = 0;
         attempt->until_ms = pgsql_session_patience(session, READY_MS);
@@ -228,12 +223,13 @@ int pgsql_session_require_conn(struct pgsql_session *session)
                : rc;
 }
 
-void pgsql_session_select_node_senders(const struct pgsql_session *session,
-                                       struct buf *sql)
+const char *pgsql_session_node_senders(struct pgsql_session *session)
 {
+    struct buf *sql = &session->senders;
     const struct nodes *nodes = &session->database->nodes;
     char name[PGSQL_SESSION_NAME_MAX + 1], quoted[2 * sizeof name + 4];
 
+    buf_reset(sql);
     buf_printf(sql,
                "SELECT pid FROM pg_stat_replication WHERE usename = '%s' AND "
                "(lower(application_name) IN (NULL",
@@ -248,23 +244,20 @@ void pgsql_session_select_node_senders(const struct pgsql_session *session,
                nodes_look(nodes, session->database->self, NULL) == NODES_PRESENT
                    ? ""
                    : " OR replay_lsn IS NOT NULL");
+    return buf_text(sql);
 }
 
 /* Opens a pidfd for each WAL sender that serves no node. Returns their number. */
 static size_t find_senders(struct pgsql_session *session, int senders[SENDERS])
 {
-    struct buf ours = {0};
     size_t count = 0;
-    bool more;
+    bool more =
+        session->conn != NULL &&
+        pgsql_conn_query(session->conn,
+                         "SELECT pid FROM pg_stat_get_wal_senders() WHERE "
+                         "pid <> pg_backend_pid() EXCEPT %s",
+                         pgsql_session_node_senders(session));
 
-    pgsql_session_select_node_senders(session, &ours);
-    buf_u8(&ours, '\0');
-    more = session->conn != NULL &&
-           pgsql_conn_query(session->conn,
-                            "SELECT pid FROM pg_stat_get_wal_senders() WHERE "
-                            "pid <> pg_backend_pid() EXCEPT %s",
-                            (const char *)ours.data);
-    buf_free(&ours);
     for (; more && count < SENDERS; more = pgsql_conn_next(session->conn)) {
         int fd = (int)syscall(
             SYS_pidfd_open, (pid_t)pgsql_conn_number(session->conn, "pid"), 0);
@@ -306,7 +299,7 @@ int pgsql_session_shut_down(struct pgsql_session *session)
 int pgsql_session_restart(struct pgsql_session *session)
 {
     if (pgsql_session_shut_down(session) != OCF_SUCCESS ||
-        pgsql_start_standby(session->ocf, &session->paths) != OCF_SUCCESS)
+        pgsql_start_standby(&session->paths) != OCF_SUCCESS)
         return 1;
     return pgsql_session_await(session,
                                pgsql_session_patience(session, RESTART_MS));
@@ -315,25 +308,17 @@ int pgsql_session_restart(struct pgsql_session *session)
 /* --- settings --- */
 
 /* ALTER SYSTEM flushes several times, for which clients would wait in a failover. */
-static bool is_written(struct pgsql_conn *conn, const char *name,
-                       const char *quoted)
-{
-    return pgsql_conn_query(
-               conn,
-               "SELECT (setting = %s AND sourcefile LIKE "
-               "'%%/" PGSQL_PATHS_AUTO_CONF "')::int AS same FROM "
-               "pg_show_all_file_settings() WHERE lower(name) = '%s' ORDER BY "
-               "seqno DESC LIMIT 1",
-               quoted, name) &&
-           pgsql_conn_number(conn, "same") == 1;
-}
-
 bool pgsql_session_set(struct pgsql_session *session, const char *name,
                        const char *value)
 {
     char *quoted = mem_calloc(2 * strlen(value) + 4, 1);
     bool good =
-        is_written(session->conn, name, pgsql_conn_quote(value, quoted)) ||
+        PGSQL_CONN_HOLDS(
+            session->conn,
+            "SELECT setting = %s AND sourcefile LIKE '%%/" PGSQL_PATHS_AUTO_CONF
+            "' FROM pg_show_all_file_settings() WHERE lower(name) = '%s' ORDER "
+            "BY seqno DESC LIMIT 1",
+            pgsql_conn_quote(value, quoted), name) ||
         pgsql_conn_query(session->conn, "ALTER SYSTEM SET %s = %s", name,
                          quoted);
 
@@ -427,7 +412,7 @@ struct pgsql_libpq *pgsql_session_connect_to(
     conn = pgsql_libpq_open(conninfo, replication, paths->dir.uid, until_ms,
                             again);
     if (conn == NULL)
-        pgsql_account_apply_key(session->ocf, paths, NULL);
+        pgsql_account_apply_key(paths, NULL);
     return conn;
 }
 

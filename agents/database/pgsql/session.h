@@ -36,6 +36,7 @@ struct pgsql_session {
     bool flushed;         /* driver.flush */
     bool drained;         /* driver.drain has shut the server down */
     struct guard *logins; /* refused since then; else NULL */
+    struct buf senders;   /* of pgsql_session_node_senders */
     struct pgsql_conn *conn;
 };
 
@@ -54,10 +55,9 @@ int pgsql_session_attach(struct pgsql_session *session);
 /* Like pgsql_session_attach, but returns EBUSY for an unready standby. */
 int pgsql_session_require_conn(struct pgsql_session *session);
 
-/* Appends a query for the pids of the WAL senders that serve the cluster's standbys. Other
+/* A query for the pids of the WAL senders that serve the cluster's standbys. Other
  * clients may use the replication role too. */
-void pgsql_session_select_node_senders(const struct pgsql_session *session,
-                                       struct buf *sql);
+const char *pgsql_session_node_senders(struct pgsql_session *session);
 
 /* Disconnects, and shuts the server down cleanly. Returns as program_end. */
 int pgsql_session_shut_down(struct pgsql_session *session);

@@ -38,13 +38,13 @@ static void checkpoint(struct pgsql_session *session)
 static bool is_primary(struct pgsql_session *session)
 {
     return pgsql_session_attach(session) == 0 && !session->unready &&
-           pgsql_conn_holds(session->conn, "NOT pg_is_in_recovery()");
+           PGSQL_CONN_HOLDS(session->conn, "NOT pg_is_in_recovery()");
 }
 
 void pgsql_shutdown_prepare(struct pgsql_session *session)
 {
     struct driver_status status = {.writable = false};
-    bool archives = pgsql_conn_holds(
+    bool archives = PGSQL_CONN_HOLDS(
         session->conn, "current_setting('archive_mode') <> 'off'");
 
     /* After the restart, nothing else shows that an administrator has promoted it. */
@@ -54,7 +54,7 @@ void pgsql_shutdown_prepare(struct pgsql_session *session)
     pgsql_slots_list(session);
     checkpoint(session);
     if (archives)
-        PGSQL_SCRIPT(session->ocf, &session->paths, "hurry", session->paths.bin,
+        PGSQL_SCRIPT(&session->paths, "hurry", session->paths.bin,
                      session->paths.data, PGSQL_SCRIPT_ARCHIVE_S);
 }
 
@@ -79,14 +79,6 @@ static bool has_shutdown_checkpoint(const struct pgsql_session *session,
     return control.state == SHUT_DOWN &&
            (answer = pgsql_libpq_value(standby, sql)) != NULL &&
            strcmp(answer, "t") == 0;
-}
-
-/* Slots are copied from the old primary when it runs again. */
-static bool has_no_slots(struct pgsql_session *session)
-{
-    return pgsql_conn_holds(
-        session->conn, "NOT EXISTS (SELECT FROM pg_replication_slots WHERE "
-                       "NOT temporary AND NOT " PGSQL_SLOT_OF_AGENT ")");
 }
 
 /* A server that shuts down starts a process for each new connection, only to refuse it after the
@@ -131,7 +123,10 @@ bool pgsql_shutdown_drain(void *context, const char *node)
         return false;
     /* The copy of a slot that was dropped just now must not return. */
     pgsql_slot_copies_store(session);
-    if (!has_no_slots(session)) {
+    /* Slots are copied from the old primary when it runs again. */
+    if (!PGSQL_CONN_HOLDS(session->conn,
+                          "NOT EXISTS (SELECT FROM pg_replication_slots "
+                          "WHERE " PGSQL_SLOT_OF_USER ")")) {
         pgsql_libpq_close(standby);
         return false;
     }

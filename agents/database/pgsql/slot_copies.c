@@ -46,15 +46,15 @@ enum {
     "upper(lpad(to_hex(lsn >> 32), 8, '0') || lpad(to_hex((lsn & "             \
     "4294967295) / " SEGMENT_BYTES "), 8, '0'))"
 
-/* Defines `slots` and `copies`, for the slots that meet a condition (%s). The latter has one
+/* Defines `slots` and `copies`, for the slots that meet a condition. The latter has one
  * text, with a line "KIND NAME SEGMENT BASE64" for each file. KIND is an expression (%s).
  * Without the snapshot, decoding would skip transactions until it has built a new one. */
-#define COPIES                                                                 \
+#define COPIES(condition)                                                      \
     "WITH files AS MATERIALIZED (SELECT *, pg_read_binary_file("               \
     "'pg_replslot/' || slot_name || '/state', 0, 100000, true) AS state "      \
     "FROM pg_replication_slots WHERE NOT temporary AND wal_status IS "         \
     "DISTINCT FROM 'lost' AND NOT " PGSQL_SLOT_OF_AGENT " AND (slot_type = "   \
-    "'physical' OR confirmed_flush_lsn IS NOT NULL) AND %s), "                 \
+    "'physical' OR confirmed_flush_lsn IS NOT NULL) AND " condition "), "      \
     "slots AS (SELECT %s AS kind, slot_type, slot_name::text AS name, state, " \
     "nullif(" RESTART_LSN ", 0) AS lsn, " CATALOG_XMIN "::text::xid AS "       \
     "needs FROM files WHERE " PERSISTENCY " = 0 AND state IS NOT NULL), "      \
@@ -127,68 +127,43 @@ static void warn_once(const struct pgsql_session *session, const char *what,
         ocf_log(session->ocf, LOG_WARNING, "%s", text);
 }
 
-/* Until end_time_limit, a slow statement fails and leaves the connection usable. */
-static bool begin_time_limit(struct pgsql_conn *conn)
-{
-    return pgsql_conn_query(conn, "SET statement_timeout = %d", QUERY_MS);
-}
-
-static void end_time_limit(struct pgsql_conn *conn)
-{
-    pgsql_conn_query(conn, "RESET statement_timeout");
-}
+/* Until it is reset, a slow statement fails and leaves the connection usable. */
+#define TIME_LIMIT "SET statement_timeout = 5000"
 
 static void drop_fetched(const struct pgsql_session *session)
 {
     if (pgsql_paths_has(&session->paths, FETCHED))
-        PGSQL_SCRIPT(session->ocf, &session->paths, "drop_wal",
-                     session->paths.data);
+        PGSQL_SCRIPT(&session->paths, "drop_wal", session->paths.data);
 }
 
 /* --- the primary --- */
 
-/* Defines `fresh`, the text to store. The slots of the cluster's standbys are left out. With
- * no anchor, logical slots are only named. */
-static void define_fresh(const struct pgsql_session *session, bool anchored,
-                         struct buf *sql)
-{
-    struct buf condition = {0};
-
-    buf_printf(&condition, "coalesce(active_pid, 0) NOT IN (");
-    pgsql_session_select_node_senders(session, &condition);
-    buf_printf(&condition, ")");
-    buf_u8(&condition, '\0');
-    buf_printf(sql,
-               COPIES ", fresh AS (SELECT 'timeline ' || left(pg_walfile_name("
-                      "pg_current_wal_insert_lsn()), 8) || chr(10) || text AS "
-                      "text FROM copies) ",
-               (const char *)condition.data,
-               anchored ? "slot_type"
-                        : "replace(slot_type, 'logical', 'lost')");
-    buf_u8(sql, '\0');
-    buf_free(&condition);
-}
+/* Defines `fresh`, the text to store. The slots of the cluster's standbys are left out. Takes
+ * pgsql_session_node_senders and KIND: with no anchor, logical slots are only named. */
+#define FRESH                                                                  \
+    COPIES("coalesce(active_pid, 0) NOT IN (%s)")                              \
+    ", fresh AS (SELECT 'timeline ' || left(pg_walfile_name("                  \
+    "pg_current_wal_insert_lsn()), 8) || chr(10) || text AS text FROM "        \
+    "copies) "
+#define KIND(anchored)                                                         \
+    ((anchored) ? "slot_type" : "replace(slot_type, 'logical', 'lost')")
 
 /* `anchor` is the name of one, or "". Fails if a slot has fallen behind it. */
 static bool write_copies(struct pgsql_session *session, const char *anchor)
 {
-    struct buf fresh = {0};
-    bool good;
-
-    define_fresh(session, *anchor != '\0', &fresh);
-    good = pgsql_conn_query(
+    return pgsql_conn_query(
         session->conn,
         "DO $hotwarm$ DECLARE new text; behind bool; BEGIN SET LOCAL "
-        "lock_timeout = '1s'; %s SELECT text, EXISTS (SELECT FROM slots WHERE "
+        "lock_timeout = '1s'; " FRESH
+        "SELECT text, EXISTS (SELECT FROM slots WHERE "
         "kind = 'logical' AND age(needs) > (SELECT age(catalog_xmin) " ANCHORS
         " AND slot_name = '%s')) INTO new, behind FROM fresh; IF behind THEN "
         "RAISE 'a slot has just moved'; END IF; IF new IS DISTINCT FROM " STORED
         " THEN EXECUTE format('ALTER ROLE %%I IN DATABASE template0 SET "
         "hotwarm.slots = %%s', '%s', coalesce(quote_literal(new), 'DEFAULT')); "
         "END IF; END $hotwarm$",
-        (const char *)fresh.data, anchor, role_of(session), role_of(session));
-    buf_free(&fresh);
-    return good;
+        pgsql_session_node_senders(session), KIND(*anchor != '\0'), anchor,
+        role_of(session), role_of(session));
 }
 
 /* `kept` is an expression: the name of the one that stays. */
@@ -213,8 +188,8 @@ static bool create_anchor(struct pgsql_conn *conn, char anchor[NAME_BYTES])
         "SELECT (pg_copy_logical_replication_slot(slot_name, "
         "('hotwarm_anchor_' || to_char(now(), 'YYYYMMDDHH24MISSMS'))::name, "
         "false, 'pgoutput')).slot_name AS anchor FROM (SELECT slot_name FROM "
-        "pg_replication_slots WHERE confirmed_flush_lsn IS NOT NULL AND NOT "
-        "temporary AND wal_status <> 'lost' AND NOT " PGSQL_SLOT_OF_AGENT
+        "pg_replication_slots WHERE confirmed_flush_lsn IS NOT NULL AND "
+        "wal_status <> 'lost' AND " PGSQL_SLOT_OF_USER
         " ORDER BY age(catalog_xmin) DESC LIMIT 1) oldest");
 
     snprintf(anchor, NAME_BYTES, "%s",
@@ -250,9 +225,8 @@ static bool measure_files(struct pgsql_conn *conn, bool *fit)
         "SELECT (SELECT coalesce(sum(size), 0) FROM pg_ls_logicalmapdir()) + "
         "count(*) * (SELECT coalesce(max(size), 0) FROM "
         "pg_ls_logicalsnapdir()) "
-        "AS bytes FROM pg_replication_slots WHERE slot_type = 'logical' AND "
-        "NOT "
-        "temporary AND NOT " PGSQL_SLOT_OF_AGENT " HAVING count(*) > 0");
+        "AS bytes FROM pg_replication_slots WHERE slot_type = 'logical' "
+        "AND " PGSQL_SLOT_OF_USER " HAVING count(*) > 0");
 
     *fit = !good || pgsql_conn_number(conn, "bytes") <= FILES_BYTES;
     return good;
@@ -263,25 +237,24 @@ static void drop_outdated(struct pgsql_session *session)
 {
     struct pgsql_conn *conn = session->conn;
 
-    if (pgsql_conn_query(
-            conn,
-            STORED_LINES KEPT
-            "SELECT (coalesce(min(restart_lsn) FILTER (WHERE "
-            "NOT " PGSQL_SLOT_OF_AGENT
-            "), pg_current_wal_lsn()) - least(" OLDEST_KEPT
-            ", min(restart_lsn) FILTER (WHERE slot_name ~ "
-            "'^hotwarm_(anchor_[0-9]+|keeper)$')) > pg_size_bytes("
-            "current_setting('max_wal_size')))::int AS outdated FROM "
-            "pg_replication_slots",
-            role_of(session)) &&
-        pgsql_conn_number(conn, "outdated") == 1 &&
+    if (PGSQL_CONN_HOLDS(conn,
+                         STORED_LINES KEPT
+                         "SELECT (coalesce(min(restart_lsn) FILTER (WHERE "
+                         "NOT " PGSQL_SLOT_OF_AGENT
+                         "), pg_current_wal_lsn()) - least(" OLDEST_KEPT
+                         ", min(restart_lsn) FILTER (WHERE slot_name ~ "
+                         "'^hotwarm_(anchor_[0-9]+|keeper)$')) > pg_size_bytes("
+                         "current_setting('max_wal_size'))) FROM "
+                         "pg_replication_slots",
+                         role_of(session)) &&
+
         pgsql_conn_query(
             conn,
             "DO $hotwarm$ BEGIN EXECUTE format('ALTER ROLE %%I IN DATABASE "
             "template0 SET hotwarm.slots = %%L', '%s', (SELECT coalesce("
             "string_agg('lost ' || slot_name || chr(10), ''), '') FROM "
-            "pg_replication_slots WHERE NOT temporary AND "
-            "NOT " PGSQL_SLOT_OF_AGENT ")); END $hotwarm$",
+            "pg_replication_slots WHERE " PGSQL_SLOT_OF_USER
+            ")); END $hotwarm$",
             role_of(session)))
         pgsql_conn_query(conn,
                          "SELECT pg_drop_replication_slot(slot_name) FROM "
@@ -292,20 +265,17 @@ static void drop_outdated(struct pgsql_session *session)
 static bool update_copies(struct pgsql_session *session, bool fit)
 {
     struct pgsql_conn *conn = session->conn;
-    struct buf fresh = {0};
-    bool good;
-
-    define_fresh(session, fit, &fresh);
-    good = pgsql_conn_query(
+    bool good = pgsql_conn_query(
         conn,
-        "%s SELECT (text IS NOT DISTINCT FROM " STORED
+        FRESH
+        "SELECT (text IS NOT DISTINCT FROM " STORED
         " AND (SELECT coalesce(sum(CASE wal_status WHEN 'lost' THEN 2 ELSE 1 "
         "END), 0) " ANCHORS ") = EXISTS (SELECT FROM slots WHERE kind = "
         "'logical')::int)::int AS same, (SELECT "
         "count(pg_drop_replication_slot(slot_name)) FROM pg_replication_slots "
         "WHERE slot_name = 'hotwarm_keeper') FROM fresh",
-        (const char *)fresh.data, role_of(session));
-    buf_free(&fresh);
+        pgsql_session_node_senders(session), KIND(fit), role_of(session));
+
     return good && (pgsql_conn_number(conn, "same") == 1 ||
                     replace_copies(session, fit));
 }
@@ -366,25 +336,26 @@ void pgsql_slot_copies_store(struct pgsql_session *session)
     }
     if (!pgsql_installation_is_tested(&session->paths)) {
         warn_once(session, warning,
-                  pgsql_conn_holds(
+                  PGSQL_CONN_HOLDS(
                       conn,
-                      "SELECT count(*) = 0 FROM pg_replication_slots s WHERE "
-                      "NOT temporary AND NOT " PGSQL_SLOT_OF_AGENT
+                      "SELECT count(*) = 0 FROM pg_replication_slots s "
+                      "WHERE " PGSQL_SLOT_OF_USER
                       " AND NOT (to_jsonb(s) @> '{\"failover\": true}' AND "
                       "current_setting('sync_replication_slots', true) = 'on')")
                       ? ""
                       : PGSQL_INSTALLATION_UNTESTED
                       ": use failover slots and sync_replication_slots");
         drop_outdated(session);
-    } else if (begin_time_limit(conn) && measure_files(conn, &fit) &&
-               update_copies(session, fit) && check_consumers(session)) {
+    } else if (pgsql_conn_query(conn, TIME_LIMIT) &&
+               measure_files(conn, &fit) && update_copies(session, fit) &&
+               check_consumers(session)) {
         warn_once(session, warning,
                   fit ? "" : "the files in pg_logical are too large to copy");
     } else {
         warn_once(session, warning, pgsql_conn_error(conn));
         drop_outdated(session);
     }
-    end_time_limit(conn);
+    pgsql_conn_query(conn, "RESET statement_timeout");
 }
 
 /* --- a standby --- */
@@ -434,9 +405,8 @@ static bool fetch_older_wal(struct pgsql_session *session, const char *node)
     } else if (node != NULL &&
                strcmp(first, pgsql_conn_text(conn, "fetched")) != 0) {
         pgsql_session_conninfo(session, node, "hotwarm", conninfo);
-        PGSQL_SCRIPT(session->ocf, &session->paths, "fetch_wal",
-                     session->paths.bin, session->paths.data, conninfo, first,
-                     end);
+        PGSQL_SCRIPT(&session->paths, "fetch_wal", session->paths.bin,
+                     session->paths.data, conninfo, first, end);
     }
     return true;
 }
@@ -494,13 +464,6 @@ void pgsql_slot_copies_keep_wal(struct pgsql_session *session, const char *node)
 
 /* --- a promotion --- */
 
-static bool write_file(const struct pgsql_session *session, const char *name,
-                       const char *text)
-{
-    return pgsql_paths_write(session->ocf, &session->paths, name, text) ==
-           OCF_SUCCESS;
-}
-
 /* The query for the old primary. It leaves out this standby's own slot, which nobody would use,
  * and what the server has synchronized. A logical slot that is ahead of its namesake here is
  * "newer". */
@@ -520,9 +483,9 @@ static bool define_fetch(struct pgsql_conn *conn, struct buf *sql)
             "\"invalidation_reason\": null}'"))
         return false;
     buf_printf(
-        sql, "SET search_path = pg_catalog; " COPIES "SELECT text FROM copies",
+        sql,
+        "SET search_path = pg_catalog; " COPIES("%s") "SELECT text FROM copies",
         pgsql_conn_text(conn, "wanted"), pgsql_conn_text(conn, "kind"));
-    buf_u8(sql, '\0');
     return true;
 }
 
@@ -539,35 +502,41 @@ int pgsql_slot_copies_fetch(struct pgsql_session *session, const char *node)
             session, node, "database",
             budget_within_ms(session->database, BUDGET_WAIT, QUERY_MS), why);
     if (source != NULL)
-        copies = pgsql_libpq_value(source, (const char *)sql.data);
+        copies = pgsql_libpq_value(source, buf_text(&sql));
     if (copies == NULL)
         ocf_log(session->ocf, LOG_WARNING,
                 "cannot copy the replication slots of %s: %s", node,
                 source != NULL ? pgsql_libpq_error(source) : why);
     else if (*copies == '\0')
         some = 0;
-    else if (write_file(session, PGSQL_FILE("slots.copies"), copies))
+    else if (pgsql_paths_write(&session->paths, PGSQL_FILE("slots.copies"),
+                               copies) == 0)
         some = 1;
     pgsql_libpq_close(source);
     buf_free(&sql);
     return some;
 }
 
-/* A switch does nothing at the start of a segment, so a record precedes each. */
-static bool prepare_gap(const struct pgsql_session *session, const char *end,
-                        const char *slots)
+/* For the row of `extract`. A switch does nothing at the start of a segment, so a record precedes each. */
+static bool prepare_gap(const struct pgsql_session *session)
 {
+    const char *end = pgsql_conn_text(session->conn, "gap");
+    const char *slots = pgsql_conn_text(session->conn, "logical");
     char text[NAMES_BYTES];
+
+    if (*slots == '\0')
+        return true;
 
     snprintf(text, sizeof text,
              "DO $$ BEGIN WHILE pg_catalog.pg_current_wal_insert_lsn() < '%s' "
              "LOOP PERFORM pg_catalog.pg_create_restore_point('hotwarm gap'), "
              "pg_catalog.pg_switch_wal(); END LOOP; END $$\n",
              end);
-    if (!write_file(session, PGSQL_FILE("slots.gap"), text))
+    if (pgsql_paths_write(&session->paths, PGSQL_FILE("slots.gap"), text) != 0)
         return false;
     snprintf(text, sizeof text, "%s %s", end, slots);
-    return write_file(session, PGSQL_FILE("slots.awaited"), text);
+    return pgsql_paths_write(&session->paths, PGSQL_FILE("slots.awaited"),
+                             text) == 0;
 }
 
 /* Adds to STORED_LINES the slots that this standby should get, with `why` it cannot. Takes its
@@ -590,9 +559,7 @@ static int extract(struct pgsql_session *session, const char *refusal)
     struct pgsql_conn *conn = session->conn;
 
     /* The full query takes long to plan. */
-    if (pgsql_conn_query(conn, "SELECT (" STORED " IS NULL)::int AS none",
-                         role_of(session)) &&
-        pgsql_conn_number(conn, "none") == 1)
+    if (PGSQL_CONN_HOLDS(conn, STORED " IS NULL", role_of(session)))
         return 0;
     if (!pgsql_conn_query(conn, "IDENTIFY_SYSTEM") ||
         !pgsql_conn_query(
@@ -622,13 +589,10 @@ static int extract(struct pgsql_session *session, const char *refusal)
     ocf_log(session->ocf, LOG_NOTICE,
             "restoring the replication slots of the lost primary: %s",
             pgsql_conn_text(conn, "names"));
-    return write_file(session, PGSQL_FILE("slots.copies"),
-                      pgsql_conn_text(conn, "copies")) &&
-                   (*pgsql_conn_text(conn, "logical") == '\0' ||
-                    prepare_gap(session, pgsql_conn_text(conn, "gap"),
-                                pgsql_conn_text(conn, "logical")))
-               ? 1
-               : -1;
+    if (pgsql_paths_write(&session->paths, PGSQL_FILE("slots.copies"),
+                          pgsql_conn_text(conn, "copies")) != 0)
+        return -1;
+    return prepare_gap(session) ? 1 : -1;
 }
 
 int pgsql_slot_copies_extract(struct pgsql_session *session,
@@ -638,8 +602,10 @@ int pgsql_slot_copies_extract(struct pgsql_session *session,
 
     if (!pgsql_installation_is_tested(&session->paths))
         refusal = PGSQL_INSTALLATION_UNTESTED;
-    some = begin_time_limit(session->conn) ? extract(session, refusal) : -1;
-    end_time_limit(session->conn);
+    some = pgsql_conn_query(session->conn, TIME_LIMIT)
+               ? extract(session, refusal)
+               : -1;
+    pgsql_conn_query(session->conn, "RESET statement_timeout");
     return some;
 }
 
@@ -653,8 +619,8 @@ bool pgsql_slot_copies_install(const struct pgsql_session *session)
 
     snprintf(seconds, sizeof seconds, "%" PRIu64,
              (until_ms > now + MOVE_MS ? until_ms - now : MOVE_MS) / 1000);
-    good = PGSQL_SCRIPT(session->ocf, paths, "slots", paths->bin, paths->data,
-                        paths->config, seconds) == OCF_SUCCESS;
+    good = PGSQL_SCRIPT(paths, "slots", paths->bin, paths->data, paths->config,
+                        seconds) == OCF_SUCCESS;
     if (smallfile_read(&paths->dir, PGSQL_FILE("slots.skipped"), skipped,
                        sizeof skipped))
         pgsql_slot_list_note_lost(session, skipped + strspn(skipped, " "));

@@ -70,11 +70,6 @@ static char *read_list(const struct pgsql_session *session, const char *file)
     return list;
 }
 
-static const char *list_now(const struct review *review)
-{
-    return (const char *)review->now.data;
-}
-
 /* --- the replica group --- */
 
 /* NULL after a failure, which is logged. */
@@ -109,7 +104,6 @@ static bool tell(const struct pgsql_session *session, struct argv *command)
 
     freeReplyObject(reply);
     argv_free(command);
-    *command = (struct argv){0};
     return good;
 }
 
@@ -173,29 +167,21 @@ static bool tell_changes(struct review *review)
  * itself creates and drops the slots that it synchronizes. */
 static bool query_slots(const struct review *review)
 {
-    struct buf senders = {0};
-    bool good;
-
-    if (review->role == PGSQL_SLOT_LIST_PRIMARY)
-        pgsql_session_select_node_senders(review->session, &senders);
-    else
-        buf_printf(&senders, "NULL");
-    buf_u8(&senders, '\0');
-    good = pgsql_conn_query(
+    return pgsql_conn_query(
         review->session->conn,
         "SELECT slot_name AS name, (active_pid IN (%s))::int AS of_node, CASE "
         "WHEN wal_status = 'lost' THEN 'invalidated for ' || "
         "coalesce(to_jsonb(s) "
         "->> 'invalidation_reason', CASE WHEN to_jsonb(s) @> '{\"conflicting\""
         ": true}' THEN 'conflict with recovery' ELSE 'wal_removed' END) "
-        "END AS invalid FROM pg_get_replication_slots() s WHERE NOT temporary "
-        "AND NOT " PGSQL_SLOT_OF_AGENT " AND (slot_type = 'physical' OR "
+        "END AS invalid FROM pg_get_replication_slots() s "
+        "WHERE " PGSQL_SLOT_OF_USER " AND (slot_type = 'physical' OR "
         "confirmed_flush_lsn IS NOT NULL) AND NOT (%s AND to_jsonb(s) @> "
         "'{\"synced\": true}') ORDER BY 1",
-        (const char *)senders.data,
+        review->role == PGSQL_SLOT_LIST_PRIMARY
+            ? pgsql_session_node_senders(review->session)
+            : "NULL",
         review->role == PGSQL_SLOT_LIST_STANDBY ? "true" : "false");
-    buf_free(&senders);
-    return good;
 }
 
 /* Of the current row. What happens to a slot on a former primary says nothing about its copy
@@ -218,8 +204,7 @@ static void find_changed(struct review *review)
 {
     struct pgsql_conn *conn = review->session->conn;
 
-    for (bool more = *pgsql_conn_text(conn, "name") != '\0'; more;
-         more = pgsql_conn_next(conn)) {
+    for (; *pgsql_conn_text(conn, "name") != '\0'; pgsql_conn_next(conn)) {
         const char *name = pgsql_conn_text(conn, "name");
         enum mark before = mark_of(review->before, name);
         enum mark mark = choose_mark(review, before);
@@ -234,53 +219,32 @@ static void find_changed(struct review *review)
         else if (review->role == PGSQL_SLOT_LIST_PRIMARY)
             remove_from_group(review, name);
     }
-    buf_u8(&review->now, '\0');
 }
 
-/* Whether *list has another slot with that mark which the server now lacks. */
-static bool next_missing(const struct review *review, const char **list,
-                         enum mark wanted, char name[NAME_BYTES])
+/* Handles the slots with that mark in `list` which the server now lacks. */
+static void find_missing(struct review *review, const char *list,
+                         enum mark wanted)
 {
+    char name[NAME_BYTES];
     enum mark mark;
 
-    while ((mark = next_slot(list, name)) != MARK_NONE) {
-        if (mark == wanted && mark_of(list_now(review), name) == MARK_NONE)
-            return true;
+    while ((mark = next_slot(&list, name)) != MARK_NONE) {
+        if (mark != wanted ||
+            mark_of(buf_text(&review->now), name) != MARK_NONE)
+            continue;
+        if (mark == MARK_LISTED)
+            remove_from_group(review, name);
+        else
+            lose(review, name, "removed by a copy of the data");
     }
-    return false;
 }
 
-static void find_dropped(struct review *review)
+static bool report_changes(struct review *review)
 {
-    const char *list = review->before;
-    char name[NAME_BYTES];
-
-    while (next_missing(review, &list, MARK_LISTED, name))
-        remove_from_group(review, name);
-}
-
-/* The slots of a primary are in the group's list, and may have moved. */
-static void find_replaced(struct review *review)
-{
-    char *replaced = read_list(review->session, PGSQL_FILE("slots.replaced"));
-    const char *list = replaced;
-    char name[NAME_BYTES];
-
-    while (next_missing(review, &list, MARK_OWN, name))
-        lose(review, name, "removed by a copy of the data");
-    free(replaced);
-}
-
-static bool begin_review(struct review *review, struct pgsql_session *session,
-                         enum pgsql_slot_list_role role)
-{
+    const struct pgsql_session *session = review->session;
     const struct smallfile_dir *dir = &session->paths.dir;
     bool replaced = smallfile_exists(dir, PGSQL_FILE("slots.replaced"));
 
-    *review =
-        (struct review){.session = session,
-                        .role = role,
-                        .before = read_list(session, PGSQL_FILE("slots.list"))};
     if (!query_slots(review)) {
         ocf_log(session->ocf, LOG_WARNING,
                 "cannot list the replication slots: %s",
@@ -288,35 +252,23 @@ static bool begin_review(struct review *review, struct pgsql_session *session,
         return false;
     }
     find_changed(review);
-    if (role == PGSQL_SLOT_LIST_PRIMARY || role == PGSQL_SLOT_LIST_FORMER)
-        find_dropped(review);
-    if (replaced)
-        find_replaced(review);
+    if (review->role == PGSQL_SLOT_LIST_PRIMARY ||
+        review->role == PGSQL_SLOT_LIST_FORMER)
+        find_missing(review, review->before, MARK_LISTED);
+    if (replaced) {
+        char *list = read_list(session, PGSQL_FILE("slots.replaced"));
+
+        /* The slots of a primary are in the group's list, and may have moved. */
+        find_missing(review, list, MARK_OWN);
+        free(list);
+    }
     if (!tell_changes(review))
         return false;
     if (replaced)
         smallfile_remove(dir, PGSQL_FILE("slots.replaced"));
-    if (strcmp(list_now(review), review->before) != 0)
-        smallfile_write(dir, PGSQL_FILE("slots.list"), list_now(review));
+    if (strcmp(buf_text(&review->now), review->before) != 0)
+        smallfile_write(dir, PGSQL_FILE("slots.list"), buf_text(&review->now));
     return true;
-}
-
-static void end_review(struct review *review)
-{
-    free(review->before);
-    buf_free(&review->now);
-    argv_free(&review->lose);
-    argv_free(&review->add);
-    argv_free(&review->remove);
-}
-
-void pgsql_slot_list_update(struct pgsql_session *session,
-                            enum pgsql_slot_list_role role)
-{
-    struct review review;
-
-    begin_review(&review, session, role);
-    end_review(&review);
 }
 
 /* --- the primary --- */
@@ -334,7 +286,7 @@ static bool has_name(const redisReply *names, const char *name)
 static int find_lost(struct review *review, const redisReply *listed)
 {
     struct pgsql_conn *conn = review->session->conn;
-    const char *list = list_now(review);
+    const char *list = buf_text(&review->now);
     char name[NAME_BYTES];
     enum mark mark;
     int count = 0;
@@ -361,17 +313,22 @@ static int find_lost(struct review *review, const redisReply *listed)
     return count;
 }
 
-/* Reports the slots that the primary lacks. Returns their number, or -1 after a failure. */
-static int compare(struct pgsql_session *session)
+/* Reports what has changed. With `compares`, also the slots that the primary lacks: then it returns
+ * their number, or -1 after a failure. */
+static int review_slots(struct pgsql_session *session,
+                        enum pgsql_slot_list_role role, bool compares)
 {
+    struct review review = {.session = session,
+                            .role = role,
+                            .before =
+                                read_list(session, PGSQL_FILE("slots.list"))};
     struct argv command = {0};
     redisReply *listed = NULL;
-    struct review review;
     int count = -1;
 
     argv_add(&command, "HKEYS");
     argv_add(&command, SLOTS_KEY, ocf_instance(session->ocf));
-    if (begin_review(&review, session, PGSQL_SLOT_LIST_PRIMARY))
+    if (report_changes(&review) && compares)
         listed = ask(session, &command);
     if (listed != NULL)
         count = find_lost(&review, listed);
@@ -379,8 +336,18 @@ static int compare(struct pgsql_session *session)
         count = -1;
     freeReplyObject(listed);
     argv_free(&command);
-    end_review(&review);
+    free(review.before);
+    buf_free(&review.now);
+    argv_free(&review.lose);
+    argv_free(&review.add);
+    argv_free(&review.remove);
     return count;
+}
+
+void pgsql_slot_list_update(struct pgsql_session *session,
+                            enum pgsql_slot_list_role role)
+{
+    review_slots(session, role, false);
 }
 
 /* --- what a promotion has lost --- */
@@ -422,7 +389,7 @@ static bool report_names(const struct pgsql_session *session, char *names,
 void pgsql_slot_list_report_lost(struct pgsql_session *session)
 {
     char note[NOTE_BYTES], *rest = note;
-    int missing = compare(session);
+    int missing = review_slots(session, PGSQL_SLOT_LIST_PRIMARY, true);
 
     if (missing < 0 ||
         !smallfile_read(&session->paths.dir, PGSQL_FILE("slots.lost"), note,

@@ -29,10 +29,11 @@
 
 #include "agents/database/pgsql/session.h"
 
-/* Conditions on pg_replication_slots: the slot of a node, and any slot of the agent's. */
+/* Conditions on pg_replication_slots: a node's slot, any of the agent's, and any other that lasts. */
 #define PGSQL_SLOT_OF_NODE "slot_name ~ '^hotwarm_.*_n[0-9a-f]{8}$'"
 #define PGSQL_SLOT_OF_AGENT                                                    \
     "slot_name ~ '^hotwarm_(.*_n[0-9a-f]{8}|anchor_[0-9]+|keeper)$'"
+#define PGSQL_SLOT_OF_USER "NOT temporary AND NOT " PGSQL_SLOT_OF_AGENT
 
 enum pgsql_slot_list_role {
     PGSQL_SLOT_LIST_PRIMARY,

@@ -60,16 +60,13 @@ static void warn(const struct pgsql_session *session, const char *what)
  *   stale    all are out of date, because it was a primary */
 static bool is_marked(const struct pgsql_session *session, const char *mark)
 {
-    char text[16];
-
-    smallfile_read(&session->paths.dir, PGSQL_FILE("slots"), text, sizeof text);
-    return strcmp(text, mark) == 0;
+    return pgsql_paths_is(&session->paths, PGSQL_FILE("slots"), mark);
 }
 
 static bool set_mark(const struct pgsql_session *session, const char *mark)
 {
-    return pgsql_paths_write(session->ocf, &session->paths, PGSQL_FILE("slots"),
-                             mark) == OCF_SUCCESS;
+    return pgsql_paths_write(&session->paths, PGSQL_FILE("slots"), mark) ==
+           OCF_SUCCESS;
 }
 
 static void remove_mark(const struct pgsql_session *session)
@@ -313,17 +310,16 @@ static bool has_time_to_restart(struct pgsql_session *session)
     uint64_t until_ms = budget_end_ms(session->database, BUDGET_STOP);
 
     return now < until_ms &&
-           pgsql_conn_query(
-               session->conn,
-               "SELECT greatest(pg_last_wal_replay_lsn() - "
-               "redo_lsn, 0) AS bytes FROM pg_control_checkpoint()") &&
-           pgsql_conn_number(session->conn, "bytes") / REPLAY_BYTES_PER_MS <
-               until_ms - now;
+           PGSQL_CONN_HOLDS(session->conn,
+                            "SELECT greatest(pg_last_wal_replay_lsn() - "
+                            "redo_lsn, 0) < %" PRIu64
+                            " FROM pg_control_checkpoint()",
+                            (until_ms - now) * REPLAY_BYTES_PER_MS);
 }
 
 static bool has_keeper(struct pgsql_session *session)
 {
-    return pgsql_conn_holds(session->conn,
+    return PGSQL_CONN_HOLDS(session->conn,
                             "SELECT true FROM pg_get_replication_slots() WHERE "
                             "slot_name = 'hotwarm_keeper'");
 }
@@ -431,8 +427,8 @@ static bool remove_stale(const struct pgsql_session *session)
         return true;
     ocf_log(session->ocf, LOG_WARNING,
             "removing outdated replication slots while the server is stopped");
-    if (PGSQL_SCRIPT(session->ocf, &session->paths, "remove_slots",
-                     session->paths.data) != OCF_SUCCESS)
+    if (PGSQL_SCRIPT(&session->paths, "remove_slots", session->paths.data) !=
+        OCF_SUCCESS)
         return false;
     end_stale(session);
     return true;
@@ -451,13 +447,13 @@ int pgsql_slots_start_as_primary(const struct pgsql_session *session,
     else if (need == PGSQL_SLOTS_COPIES)
         pgsql_slot_list_note_lost(session,
                                   "all (their copies cannot be installed)");
-    code = pgsql_start_as_primary(session->ocf, &session->paths);
+    code = pgsql_start_as_primary(&session->paths);
     /* The server does not start with a slot that it cannot load. The signal file shows that it
      * has not begun a timeline. */
     if (code != OCF_SUCCESS && need == PGSQL_SLOTS_COPIES &&
         pgsql_paths_has(&session->paths, "recovery.signal") &&
         give_up_installed(session) && remove_stale(session))
-        code = pgsql_start_as_primary(session->ocf, &session->paths);
+        code = pgsql_start_as_primary(&session->paths);
     return code;
 }
 
@@ -580,7 +576,7 @@ void pgsql_slots_set_sync(struct pgsql_session *session,
                           const struct driver_sync *members)
 {
     /* A promotion can complete after its action has ended. */
-    if (!pgsql_paths_has(&session->paths, "standby.signal"))
+    if (pgsql_start_is_primary(&session->paths))
         forget_attempt(session);
     pgsql_slots_drop_stale(session);
     if (!maintain_slots(session, members))

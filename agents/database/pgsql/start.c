@@ -24,19 +24,19 @@ enum { TEXT_BYTES = 512 };
 
 /* Creates the replication role now: standbys need it to copy the data, and it cannot be
  * created once the server runs as a standby. */
-static int adopt(const struct ocf *ocf, const struct pgsql_paths *paths)
+static int adopt(const struct pgsql_paths *paths)
 {
     char sql[PGSQL_ACCOUNT_SQL_BYTES];
     int code;
 
     if (pgsql_paths_has(paths, "hotwarm.origin"))
         return OCF_SUCCESS;
-    code = pgsql_account_statement(ocf, paths, sql);
+    code = pgsql_account_statement(paths, sql);
     if (code == OCF_SUCCESS)
-        code = pgsql_paths_write(ocf, paths, "hotwarm.sql", sql);
+        code = pgsql_paths_write(paths, "hotwarm.sql", sql);
     explicit_bzero(sql, sizeof sql);
     if (code == OCF_SUCCESS)
-        code = PGSQL_SCRIPT(ocf, paths, "adopt", paths->bin, paths->data,
+        code = PGSQL_SCRIPT(paths, "adopt", paths->bin, paths->data,
                             paths->config);
     smallfile_remove(&paths->dir, "hotwarm.sql");
     return code;
@@ -45,15 +45,14 @@ static int adopt(const struct ocf *ocf, const struct pgsql_paths *paths)
 /* --- before each start --- */
 
 /* The server is stopped, so no ALTER SYSTEM can come between the read and the write. */
-static int write_settings(const struct ocf *ocf,
-                          const struct pgsql_paths *paths)
+static int write_settings(const struct pgsql_paths *paths)
 {
     static char text[PGSQL_PATHS_CONF_BYTES];
     char ours[TEXT_BYTES], origin[PGSQL_POSITION_ORIGIN_BYTES];
     size_t len, own;
 
     if (!smallfile_read(&paths->dir, "hotwarm.origin", origin, sizeof origin))
-        return pgsql_paths_write_failed(ocf, paths, "hotwarm.origin");
+        return pgsql_paths_write_failed(paths, "hotwarm.origin");
     own = (size_t)snprintf(ours, sizeof ours,
                            "primary_conninfo = ''\n"
                            "restore_command = ''\n"
@@ -64,28 +63,27 @@ static int write_settings(const struct ocf *ocf,
     smallfile_read(&paths->dir, PGSQL_PATHS_AUTO_CONF, text, sizeof text);
     len = strlen(text);
     if (len + own + 2 >= sizeof text)
-        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+        return OCF_FAIL(paths->ocf, OCF_ERR_INSTALLED,
                         "%s/%s is longer than 64 kB: shorten it", paths->data,
                         PGSQL_PATHS_AUTO_CONF);
     if (len >= own && strcmp(text + len - own, ours) == 0)
         return OCF_SUCCESS;
     snprintf(text + len, sizeof text - len, "%s%s",
              len > 0 && text[len - 1] != '\n' ? "\n" : "", ours);
-    return pgsql_paths_write(ocf, paths, PGSQL_PATHS_AUTO_CONF, text);
+    return pgsql_paths_write(paths, PGSQL_PATHS_AUTO_CONF, text);
 }
 
 static const char signal_file[] = "standby.signal";
 
 #define UNARCHIVED "pg_wal/pgsql_tmp_hotwarm.unarchived"
 
-static int make_standby(const struct ocf *ocf, const struct pgsql_paths *paths)
+static int make_standby(const struct pgsql_paths *paths)
 {
     if (pgsql_paths_has(paths, signal_file))
         return OCF_SUCCESS;
-    if (PGSQL_SCRIPT(ocf, paths, "hold", paths->bin, paths->data) !=
-        OCF_SUCCESS)
+    if (PGSQL_SCRIPT(paths, "hold", paths->bin, paths->data) != OCF_SUCCESS)
         return OCF_ERR_GENERIC;
-    return pgsql_paths_write(ocf, paths, signal_file, "was a primary\n");
+    return pgsql_paths_write(paths, signal_file, "was a primary\n");
 }
 
 bool pgsql_start_is_primary(const struct pgsql_paths *paths)
@@ -103,16 +101,12 @@ bool pgsql_start_was_primary(const struct pgsql_paths *paths)
 
 static bool set_role(const struct pgsql_paths *paths, const char *role)
 {
-    char text[16];
-
-    smallfile_read(&paths->dir, PGSQL_FILE("role"), text, sizeof text);
-    return strcmp(text, role) == 0 ||
+    return pgsql_paths_is(paths, PGSQL_FILE("role"), role) ||
            smallfile_write(&paths->dir, PGSQL_FILE("role"), role) == 0;
 }
 
 /* For the commands of hotwarm-postgresql that take the server's options. */
-static int run_with_options(const struct ocf *ocf,
-                            const struct pgsql_paths *paths,
+static int run_with_options(const struct pgsql_paths *paths,
                             const char *command)
 {
     struct argv argv = {0};
@@ -122,54 +116,52 @@ static int run_with_options(const struct ocf *ocf,
     argv_add(&argv, "%s", paths->bin);
     argv_add(&argv, "%s", paths->data);
     argv_add(&argv, "%s", paths->config);
-    if (argv_add_text(&argv, ocf_text(ocf, PGSQL_START_OPT))) {
-        ADD_SETTING(&argv, "restore_command=%s", ocf_text(ocf, PGSQL_RESTORE));
-        code = pgsql_script_run(ocf, paths, (const char *const *)argv.words);
+    if (argv_add_text(&argv, ocf_text(paths->ocf, PGSQL_START_OPT))) {
+        ADD_SETTING(&argv, "restore_command=%s",
+                    ocf_text(paths->ocf, PGSQL_RESTORE));
+        code = pgsql_script_run(paths, (const char *const *)argv.words);
     } else {
-        code = ocf_refuse(ocf, PGSQL_START_OPT);
+        code = ocf_refuse(paths->ocf, PGSQL_START_OPT);
     }
     argv_free(&argv);
     return code;
 }
 
-void pgsql_start_complete_archive(const struct ocf *ocf,
-                                  const struct pgsql_paths *paths)
+void pgsql_start_complete_archive(const struct pgsql_paths *paths)
 {
     if (pgsql_paths_has(paths, PGSQL_FILE("inherit")))
-        run_with_options(ocf, paths, "archive");
+        run_with_options(paths, "archive");
 }
 
-void pgsql_start_mark_standby(const struct ocf *ocf,
-                              const struct pgsql_paths *paths)
+void pgsql_start_mark_standby(const struct pgsql_paths *paths)
 {
     if (pgsql_start_was_primary(paths))
         smallfile_write(&paths->dir, signal_file, "");
     set_role(paths, "standby\n");
     if (pgsql_paths_has(paths, UNARCHIVED)) {
-        ocf_log(ocf, LOG_NOTICE,
+        ocf_log(paths->ocf, LOG_NOTICE,
                 "archiving any WAL of this database in %s/" UNARCHIVED,
                 paths->data);
-        run_with_options(ocf, paths, "archive");
+        run_with_options(paths, "archive");
     }
     if (!pgsql_paths_has(paths, PGSQL_FILE("unlogged")))
         return;
-    ocf_log(ocf, LOG_WARNING,
+    ocf_log(paths->ocf, LOG_WARNING,
             "this node becomes a standby: its unlogged tables are emptied");
-    PGSQL_SCRIPT(ocf, paths, "release", paths->data);
+    PGSQL_SCRIPT(paths, "release", paths->data);
 }
 
-int pgsql_start_mark_primary(const struct ocf *ocf,
-                             const struct pgsql_paths *paths)
+int pgsql_start_mark_primary(const struct pgsql_paths *paths)
 {
     if (pgsql_paths_has(paths, UNARCHIVED) &&
-        run_with_options(ocf, paths, "unarchive") != OCF_SUCCESS)
+        run_with_options(paths, "unarchive") != OCF_SUCCESS)
         return OCF_ERR_GENERIC;
-    if (ocf_given(ocf, PGSQL_RESTORE) &&
+    if (ocf_given(paths->ocf, PGSQL_RESTORE) &&
         smallfile_write(&paths->dir, PGSQL_FILE("inherit"), "") != 0)
-        return pgsql_paths_write_failed(ocf, paths, PGSQL_FILE("inherit"));
+        return pgsql_paths_write_failed(paths, PGSQL_FILE("inherit"));
     return set_role(paths, "primary\n")
                ? OCF_SUCCESS
-               : pgsql_paths_write_failed(ocf, paths, PGSQL_FILE("role"));
+               : pgsql_paths_write_failed(paths, PGSQL_FILE("role"));
 }
 
 bool pgsql_start_has_unlogged(const struct pgsql_paths *paths)
@@ -178,46 +170,46 @@ bool pgsql_start_has_unlogged(const struct pgsql_paths *paths)
            pgsql_start_was_primary(paths);
 }
 
-int pgsql_start_as_primary(const struct ocf *ocf,
-                           const struct pgsql_paths *paths)
+int pgsql_start_as_primary(const struct pgsql_paths *paths)
 {
-    int code = PGSQL_SCRIPT(ocf, paths, "reopen", paths->bin, paths->data,
-                            paths->config, ocf_text(ocf, PGSQL_RECOVERY_END));
+    int code =
+        PGSQL_SCRIPT(paths, "reopen", paths->bin, paths->data, paths->config,
+                     ocf_text(paths->ocf, PGSQL_RECOVERY_END));
 
-    return code == OCF_SUCCESS ? program_begin(ocf) : code;
+    return code == OCF_SUCCESS ? program_begin(paths->ocf) : code;
 }
 
-int pgsql_start_standby(const struct ocf *ocf, const struct pgsql_paths *paths)
+int pgsql_start_standby(const struct pgsql_paths *paths)
 {
-    int code = pgsql_rewind_finish(ocf, paths);
+    int code = pgsql_rewind_finish(paths);
 
     pgsql_paths_remove(paths, PGSQL_FILE("refused"));
     if (code == OCF_SUCCESS)
-        code = PGSQL_SCRIPT(ocf, paths, "create", paths->bin, paths->data);
+        code = PGSQL_SCRIPT(paths, "create", paths->bin, paths->data);
     if (code == OCF_SUCCESS)
-        code = PGSQL_SCRIPT(ocf, paths, "inspect", paths->bin, paths->data,
+        code = PGSQL_SCRIPT(paths, "inspect", paths->bin, paths->data,
                             paths->config);
     if (code == OCF_SUCCESS)
-        code = adopt(ocf, paths);
+        code = adopt(paths);
     if (code == OCF_SUCCESS)
-        code = pgsql_account_write_password(ocf, paths);
+        code = pgsql_account_write_password(paths);
     if (code == OCF_SUCCESS)
-        code = write_settings(ocf, paths);
+        code = write_settings(paths);
     if (code == OCF_SUCCESS)
-        code = make_standby(ocf, paths);
+        code = make_standby(paths);
     if (code == OCF_SUCCESS)
-        code = pgsql_hba_write(ocf, paths);
-    return code == OCF_SUCCESS ? program_begin(ocf) : code;
+        code = pgsql_hba_write(paths);
+    return code == OCF_SUCCESS ? program_begin(paths->ocf) : code;
 }
 
-int pgsql_start_recover(const struct ocf *ocf, const struct pgsql_paths *paths)
+int pgsql_start_recover(const struct pgsql_paths *paths)
 {
-    int code = program_end(ocf);
+    int code = program_end(paths->ocf);
 
     if (code == OCF_SUCCESS)
-        code = PGSQL_SCRIPT(ocf, paths, "recover", paths->bin, paths->data,
+        code = PGSQL_SCRIPT(paths, "recover", paths->bin, paths->data,
                             paths->config);
-    return code == OCF_SUCCESS ? pgsql_start_standby(ocf, paths) : code;
+    return code == OCF_SUCCESS ? pgsql_start_standby(paths) : code;
 }
 
 /* --- the options --- */
@@ -290,25 +282,6 @@ const char *pgsql_start_recovery_file(const struct pgsql_paths *paths)
                : NULL;
 }
 
-static int refuse_start(const struct ocf *ocf, const struct pgsql_paths *paths)
-{
-    const char *file = pgsql_start_recovery_file(paths);
-    /* A server outside the cluster, such as one that systemd started at boot. */
-    int pid = pgsql_paths_process(paths, "postmaster.pid", ".");
-
-    if (file != NULL)
-        ocf_reason(ocf,
-                   "a recovery is unfinished (%s): finish it with pg_ctl start "
-                   "and stop the server, or empty the directory",
-                   file);
-    else if (pid != 0)
-        ocf_reason(ocf,
-                   "PostgreSQL is already running (pid %d): systemctl disable "
-                   "--now postgresql",
-                   pid);
-    return file != NULL || pid != 0 ? OCF_ERR_INSTALLED : OCF_SUCCESS;
-}
-
 int pgsql_start_server(const struct database *database,
                        const struct pgsql_paths *paths)
 {
@@ -324,14 +297,25 @@ int pgsql_start_server(const struct database *database,
         .scored = true,
         .idle = true};
     struct program_seen running;
-    int code;
+    const char *file;
+    int code, pid;
 
     program_look(ocf, &running);
     if (running.state == PROGRAM_RUNS)
         return OCF_SUCCESS;
-    code = refuse_start(ocf, paths);
-    if (code != OCF_SUCCESS)
-        return code;
+    file = pgsql_start_recovery_file(paths);
+    if (file != NULL)
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "a recovery is unfinished (%s): finish it with pg_ctl "
+                        "start and stop the server, or empty the directory",
+                        file);
+    /* A server outside the cluster, such as one that systemd started at boot. */
+    pid = pgsql_paths_process(paths, "postmaster.pid", ".");
+    if (pid != 0)
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "PostgreSQL is already running (pid %d): systemctl "
+                        "disable --now postgresql",
+                        pid);
     startup_make_directory(ocf,
                            ocf_given(ocf, PGSQL_SOCKETDIR)
                                ? ocf_text(ocf, PGSQL_SOCKETDIR)
@@ -362,12 +346,12 @@ int pgsql_start_server(const struct database *database,
     code = program_start(ocf, &program);
     argv_free(&argv);
     if (code == OCF_SUCCESS && !ocf_given(ocf, PGSQL_PGDATA) &&
-        PGSQL_SCRIPT(ocf, paths, "located", paths->bin, paths->data,
+        PGSQL_SCRIPT(paths, "located", paths->bin, paths->data,
                      paths->config) != OCF_SUCCESS)
         return OCF_ERR_INSTALLED;
     if (code == OCF_SUCCESS)
-        code = run_with_options(ocf, paths, "examine");
-    return code == OCF_SUCCESS ? pgsql_start_standby(ocf, paths) : code;
+        code = run_with_options(paths, "examine");
+    return code == OCF_SUCCESS ? pgsql_start_standby(paths) : code;
 }
 
 bool pgsql_start_has_name(const struct pgsql_paths *paths, const char *name)

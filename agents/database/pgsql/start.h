@@ -22,10 +22,10 @@
 /* Starts hotwarm-program and the server. _standby starts the server again after program_end. */
 int pgsql_start_server(const struct database *database,
                        const struct pgsql_paths *paths);
-int pgsql_start_standby(const struct ocf *ocf, const struct pgsql_paths *paths);
+int pgsql_start_standby(const struct pgsql_paths *paths);
 
 /* Restarts a crashed primary after aborting its transactions in single-user mode. */
-int pgsql_start_recover(const struct ocf *ocf, const struct pgsql_paths *paths);
+int pgsql_start_recover(const struct pgsql_paths *paths);
 
 /* Whether the server has been promoted since the agent started it. */
 bool pgsql_start_is_primary(const struct pgsql_paths *paths);
@@ -34,17 +34,14 @@ bool pgsql_start_is_primary(const struct pgsql_paths *paths);
 bool pgsql_start_was_primary(const struct pgsql_paths *paths);
 
 /* Before a promotion: records that this node may write on the next timeline. */
-int pgsql_start_mark_primary(const struct ocf *ocf,
-                             const struct pgsql_paths *paths);
+int pgsql_start_mark_primary(const struct pgsql_paths *paths);
 
 /* On a primary: archives in the background what its predecessors have left unarchived. */
-void pgsql_start_complete_archive(const struct ocf *ocf,
-                                  const struct pgsql_paths *paths);
+void pgsql_start_complete_archive(const struct pgsql_paths *paths);
 
 /* Before it follows another node: records that, drops the saved unlogged tables, and starts
  * to archive the WAL that it left unarchived as a primary. */
-void pgsql_start_mark_standby(const struct ocf *ocf,
-                              const struct pgsql_paths *paths);
+void pgsql_start_mark_standby(const struct pgsql_paths *paths);
 
 /* A start as a standby empties unlogged tables, so those of a primary that was shut down
  * cleanly are saved. */
@@ -52,8 +49,7 @@ bool pgsql_start_has_unlogged(const struct pgsql_paths *paths);
 
 /* Promotes the stopped server, and starts it with the saved tables and with the
  * configured limits (standby_settings.h). It admits clients after the next pgsql_hba_refresh. */
-int pgsql_start_as_primary(const struct ocf *ocf,
-                           const struct pgsql_paths *paths);
+int pgsql_start_as_primary(const struct pgsql_paths *paths);
 
 /* The file that shows an administrator's unfinished recovery, or NULL. The agent neither
  * starts nor stops a server on such data. */

@@ -38,13 +38,13 @@ int pgsql_status_position(struct pgsql_session *session,
                         sizeof origin) ||
         !pgsql_position_parse(
             origin, timeline, lsn,
-            timeline > 1 ? pgsql_conn_text(conn, "history") : "", position)) {
-        ocf_reason(session->ocf,
-                   "%s: hotwarm.origin or the history file of timeline %u is "
-                   "missing or invalid",
-                   session->paths.data, timeline);
-        return 1;
-    }
+            timeline > 1 ? pgsql_conn_text(conn, "history") : "", position))
+        return OCF_FAIL(
+            session->ocf, 1,
+            "%s: hotwarm.origin or the history file of timeline %u is "
+            "missing or invalid",
+            session->paths.data, timeline);
+
     smallfile_read(&session->paths.dir, "hotwarm.before", before,
                    sizeof before);
     pgsql_position_add_before(position, before);
@@ -58,7 +58,7 @@ int pgsql_status_position(struct pgsql_session *session,
 #define INITDB_OID                                                             \
     "least(16383, (SELECT oid FROM pg_language WHERE lanname = 'plpgsql'))"
 
-/* pg_depend finds most kinds of object. */
+/* pg_depend finds most kinds of object. pg_prepared_xacts is empty on a standby. */
 static const char user_objects[] =
     "SELECT (EXISTS (SELECT FROM pg_depend WHERE objid > " INITDB_OID ") OR "
     "EXISTS (SELECT FROM pg_class WHERE oid > " INITDB_OID ") OR "
@@ -70,7 +70,8 @@ static const char user_objects[] =
     "EXISTS (SELECT FROM pg_largeobject_metadata) OR "
     "EXISTS (SELECT FROM pg_default_acl) OR "
     "EXISTS (SELECT FROM pg_foreign_data_wrapper) OR "
-    "EXISTS (SELECT FROM pg_publication))::int AS some";
+    "EXISTS (SELECT FROM pg_publication) OR "
+    "EXISTS (SELECT FROM pg_ls_dir('pg_twophase')))::int AS some";
 
 /* The data are empty if they have only what initdb created, and the agent never promoted
  * them. Returns 0, or as pgsql_session_query_failed. */
@@ -104,12 +105,6 @@ static int detect_empty(struct pgsql_session *session,
         return pgsql_session_query_failed(session);
     if (pgsql_conn_number(conn, "some") != 0)
         return 0;
-    /* pg_prepared_xacts is empty on a standby. */
-    if (!pgsql_conn_query(
-            conn, "SELECT count(*) AS some FROM pg_ls_dir('pg_twophase')"))
-        return pgsql_session_query_failed(session);
-    if (pgsql_conn_number(conn, "some") != 0)
-        return 0;
     conn = pgsql_session_connect(session, "template1", why);
     queried = conn != NULL && pgsql_conn_query(conn, "%s", user_objects);
     status->empty = queried && pgsql_conn_number(conn, "some") == 0;
@@ -128,25 +123,13 @@ static void classify_author(const struct pgsql_session *session,
                             struct driver_status *status)
 {
     const char *author = status->position.parts[0].author;
-    char noted[POSITION_AUTHOR_BYTES];
 
     if (pgsql_position_is_promotion(&status->position, 0))
         return;
-    smallfile_read(&session->paths.dir, PGSQL_FILE("stray"), noted,
-                   sizeof noted);
     status->stray =
-        strcmp(noted, author) == 0 ||
+        pgsql_paths_is(&session->paths, PGSQL_FILE("stray"), author) ||
         (status->writable && pgsql_position_is_promotion(&status->position, 1));
     status->foreign = !status->stray;
-}
-
-static int read_standby(struct pgsql_session *session,
-                        struct driver_status *status)
-{
-    int rc = detect_empty(session, status);
-
-    status->foreign = status->foreign && !status->empty;
-    return rc == 0 ? pgsql_receiver_status(session, status) : rc;
 }
 
 static int read_unready(const struct pgsql_session *session,
@@ -219,12 +202,15 @@ int pgsql_status_read(struct pgsql_session *session,
             PGSQL_START_NO_NAME))
         return pgsql_session_query_failed(session);
     status->writable = pgsql_conn_number(conn, "writable") == 1;
+    classify_author(session, status);
     if (status->writable) {
         status->acks = (unsigned)pgsql_conn_number(conn, "acks");
         status->ackers = (unsigned)pgsql_conn_number(conn, "ackers");
         status->waits_ms = pgsql_conn_number(conn, "waits");
         status->alone = pgsql_conn_number(conn, "streams") == 0;
+        return 0;
     }
-    classify_author(session, status);
-    return status->writable ? 0 : read_standby(session, status);
+    rc = detect_empty(session, status);
+    status->foreign = status->foreign && !status->empty;
+    return rc == 0 ? pgsql_receiver_status(session, status) : rc;
 }

@@ -114,14 +114,12 @@ static int hold_commits(struct pgsql_session *session)
         }
         if (probe == NULL)
             return 1;
-        waits = pgsql_conn_query(
-                    session->conn,
-                    "SELECT ((SELECT wait_event FROM pg_stat_activity "
-                    "WHERE pid = %d) = 'SyncRep' AND NOT EXISTS (SELECT "
-                    "FROM pg_stat_replication WHERE sync_priority > "
-                    "0))::int AS waits",
-                    pgsql_conn_pid(probe)) &&
-                pgsql_conn_number(session->conn, "waits") == 1;
+        waits = PGSQL_CONN_HOLDS(
+            session->conn,
+            "(SELECT wait_event FROM pg_stat_activity WHERE pid = %d) = "
+            "'SyncRep' AND NOT EXISTS (SELECT FROM pg_stat_replication WHERE "
+            "sync_priority > 0)",
+            pgsql_conn_pid(probe));
         if (!waits)
             poll(NULL, 0, 1);
     }

@@ -61,8 +61,7 @@ void pgsql_unready_conninfo(const struct pgsql_paths *paths, char *conninfo,
     }
 }
 
-int pgsql_unready_follow(const struct ocf *ocf, const struct pgsql_paths *paths,
-                         const char *conninfo)
+int pgsql_unready_follow(const struct pgsql_paths *paths, const char *conninfo)
 {
     struct buf line = {0};
     int code;
@@ -73,11 +72,11 @@ int pgsql_unready_follow(const struct ocf *ocf, const struct pgsql_paths *paths,
             buf_bytes(&line, conninfo, 1);
         buf_bytes(&line, conninfo, 1);
     }
-    buf_bytes(&line, "'\n", sizeof "'\n");
+    buf_printf(&line, "'\n");
     code = smallfile_append(&paths->dir, PGSQL_PATHS_AUTO_CONF,
-                            (const char *)line.data) == 0
-               ? program_signal(ocf, "HUP")
-               : pgsql_paths_write_failed(ocf, paths, PGSQL_PATHS_AUTO_CONF);
+                            buf_text(&line)) == 0
+               ? program_signal(paths->ocf, "HUP")
+               : pgsql_paths_write_failed(paths, PGSQL_PATHS_AUTO_CONF);
     buf_free(&line);
     return code;
 }

@@ -24,7 +24,6 @@ void pgsql_unready_conninfo(const struct pgsql_paths *paths, char *conninfo,
 
 /* Appends primary_conninfo, because nobody can run ALTER SYSTEM, and signals the server. Returns
  * an enum ocf_exit, with a reason. */
-int pgsql_unready_follow(const struct ocf *ocf, const struct pgsql_paths *paths,
-                         const char *conninfo);
+int pgsql_unready_follow(const struct pgsql_paths *paths, const char *conninfo);
 
 #endif

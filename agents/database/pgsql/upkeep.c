@@ -1,9 +1,9 @@
 #include "agents/database/pgsql/upkeep.h"
 
 #include "agents/database/pgsql/account.h"
+#include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/full_disk.h"
 #include "agents/database/pgsql/hba.h"
-#include "agents/database/pgsql/old_data.h"
 #include "agents/database/pgsql/slot_copies.h"
 #include "agents/database/pgsql/slots.h"
 #include "agents/database/pgsql/standby_settings.h"
@@ -15,7 +15,7 @@ static int tend_before(struct pgsql_session *session)
 {
     const struct pgsql_paths *paths = &session->paths;
     struct pgsql_conn *conn = session->conn;
-    bool reloads = pgsql_hba_refresh(session->ocf, paths, conn), primary;
+    bool reloads = pgsql_hba_refresh(paths, conn), primary;
 
     if (!pgsql_conn_query(conn, "SELECT pg_is_in_recovery()::int AS standby"))
         return pgsql_session_query_failed(session);
@@ -25,11 +25,10 @@ static int tend_before(struct pgsql_session *session)
         reloads = true;
     if (reloads && !pgsql_session_reload(session))
         return pgsql_session_query_failed(session);
-    pgsql_old_data_shrink(session->ocf, paths);
+    pgsql_copy_shrink_kept(paths);
     if (pgsql_account_key_is_new(paths) ||
-        (primary &&
-         pgsql_account_password_was_changed(session->ocf, paths, conn)))
-        pgsql_account_apply_key(session->ocf, paths, primary ? conn : NULL);
+        (primary && pgsql_account_password_was_changed(paths, conn)))
+        pgsql_account_apply_key(paths, primary ? conn : NULL);
     if (primary)
         return 0;
     /* Its last changes as a primary, before the next one looks for its slots. */
@@ -46,7 +45,7 @@ static void tend_after(struct pgsql_session *session,
         pgsql_paths_note(&session->paths, PGSQL_FILE("stray"),
                          status->position.parts[0].author);
     if (status->writable)
-        pgsql_start_complete_archive(session->ocf, &session->paths);
+        pgsql_start_complete_archive(&session->paths);
     else if (status->source[0] != '\0' && status->trouble[0] == '\0')
         pgsql_slots_follow(session, status->source);
     else if (status->source[0] != '\0')
@@ -65,6 +64,5 @@ int pgsql_upkeep_and_report(void *context, struct driver_status *status)
     if (rc != 0 || session->unready)
         return rc;
     tend_after(session, status);
-    return status->ackers > 0 &&
-           pgsql_full_disk_refuse(session->ocf, &session->paths);
+    return status->ackers > 0 && pgsql_full_disk_refuse(&session->paths);
 }
