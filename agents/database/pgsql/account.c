@@ -116,15 +116,8 @@ static bool identify_key(char id[NAME_BYTES])
     return true;
 }
 
-bool pgsql_account_key_is_new(const struct pgsql_paths *paths)
-{
-    char id[NAME_BYTES];
-
-    return identify_key(id) && !pgsql_paths_is(paths, PGSQL_FILE("key"), id);
-}
-
-bool pgsql_account_password_was_changed(const struct pgsql_paths *paths,
-                                        struct pgsql_conn *primary)
+static bool password_was_changed(const struct pgsql_paths *paths,
+                                 struct pgsql_conn *primary)
 {
     return pgsql_conn_query(primary, SELECT_DIGEST,
                             ocf_text(paths->ocf, PGSQL_REPUSER)) &&
@@ -154,7 +147,10 @@ void pgsql_account_apply_key(const struct pgsql_paths *paths,
 {
     char id[NAME_BYTES];
 
-    if (!identify_key(id) || pgsql_account_write_password(paths) != OCF_SUCCESS)
+    if (!identify_key(id) ||
+        (pgsql_paths_is(paths, PGSQL_FILE("key"), id) &&
+         (primary == NULL || !password_was_changed(paths, primary))) ||
+        pgsql_account_write_password(paths) != OCF_SUCCESS)
         return;
     /* Somebody's open transaction on the role must not make the monitor time out. */
     if (primary == NULL || pgsql_account_change_role(paths, primary, LOCK_MS))

@@ -23,16 +23,9 @@ enum { PGSQL_ACCOUNT_SQL_BYTES = 4096 };
 /* Writes this node's password file. Returns an enum ocf_exit, with a reason. */
 int pgsql_account_write_password(const struct pgsql_paths *paths);
 
-/* Whether Corosync's key may have changed since pgsql_account_apply_key. Cheap. */
-bool pgsql_account_key_is_new(const struct pgsql_paths *paths);
-
-/* Whether the role's password is no longer the one that this node
- * set last. One query, which writes nothing. */
-bool pgsql_account_password_was_changed(const struct pgsql_paths *paths,
-                                        struct pgsql_conn *primary);
-
-/* Rewrites the password file. With a connection to a primary, also changes the role. A
- * failure is logged, and leaves the key new. */
+/* Rewrites the password file if Corosync's key may have changed. With a connection to a primary, it
+ * then changes the role. It also does both if the role has another password than this node set last.
+ * Otherwise it is cheap, and writes nothing. A failure is logged, and the next call tries again. */
 void pgsql_account_apply_key(const struct pgsql_paths *paths,
                              struct pgsql_conn *primary);
 
@@ -45,7 +38,7 @@ bool pgsql_account_use_old_password(const struct pgsql_paths *paths);
 int pgsql_account_statement(const struct pgsql_paths *paths,
                             char sql[PGSQL_ACCOUNT_SQL_BYTES]);
 
-/* Runs that statement, and remembers the password for pgsql_account_password_was_changed. It
+/* Runs that statement, and remembers the password for pgsql_account_apply_key. It
  * waits `lock_ms` for a lock; 0: without a limit. False: the connection has the error, or else
  * there is a reason. */
 bool pgsql_account_change_role(const struct pgsql_paths *paths,

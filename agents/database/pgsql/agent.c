@@ -1,6 +1,7 @@
 /* ocf:hotwarm:pgsql: a PostgreSQL primary with standbys. The parameters are in param.c, the
  * actions in agents/database. */
 #include <inttypes.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 
@@ -21,7 +22,7 @@
 #include "build-config.h"
 #include "lib/mem.h"
 
-enum { START_MS = 3000 };
+enum { START_MS = 3000, PAUSE_MS = 10 };
 
 static unsigned acks(const struct ocf *ocf)
 {
@@ -66,9 +67,24 @@ static void leave(void *context)
     free(context);
 }
 
+/* A server that the agent has no means to query does not count as hung. */
 static bool answers(void *context, uint64_t until_ms)
 {
-    return pgsql_session_answers(context, until_ms);
+    struct pgsql_session *session = context;
+    struct program_seen seen;
+    struct pgsql_conn *conn;
+    bool refused;
+
+    while ((conn = pgsql_session_peek(session, until_ms, &refused)) == NULL) {
+        if (refused || ocf_now_ms() >= until_ms)
+            return refused;
+        program_look_briefly(session->ocf, &seen);
+        if (program_has_ended(&seen))
+            return false;
+        poll(NULL, 0, PAUSE_MS);
+    }
+    pgsql_conn_close(conn);
+    return true;
 }
 
 static void lag(void *context, bool promoted, struct tally_lags *lags)

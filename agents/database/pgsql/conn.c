@@ -46,21 +46,6 @@ static uint16_t read_u16(struct cursor *cursor)
     return __builtin_bswap16(cursor_u16(cursor));
 }
 
-/* "" if it does not end within the message. */
-static const char *read_text(struct cursor *cursor)
-{
-    const char *text = (const char *)cursor->data + cursor->pos;
-
-    return cursor_bytes(cursor, strnlen(text, cursor_left(cursor)) + 1) != NULL
-               ? text
-               : "";
-}
-
-static void add_text(struct buf *out, const char *text)
-{
-    buf_bytes(out, text, strlen(text) + 1);
-}
-
 /* --- the socket --- */
 
 static bool disconnect(struct pgsql_conn *conn, const char *why)
@@ -93,7 +78,7 @@ static bool send_all(struct pgsql_conn *conn, const struct buf *out)
     return true;
 }
 
-/* Does not wait. False if nothing has arrived. */
+/* Does not wait. False if the connection has ended. */
 static bool receive(struct pgsql_conn *conn)
 {
     uint8_t bytes[8192];
@@ -102,10 +87,10 @@ static bool receive(struct pgsql_conn *conn)
     if (n > 0)
         buf_bytes(&conn->in, bytes, (size_t)n);
     else if (n == 0)
-        disconnect(conn, "the server closed the connection");
+        return disconnect(conn, "the server closed the connection");
     else if (errno != EAGAIN && errno != EINTR)
-        disconnect(conn, strerror(errno));
-    return n > 0;
+        return disconnect(conn, strerror(errno));
+    return true;
 }
 
 /* --- backend messages --- */
@@ -116,8 +101,11 @@ static void read_error(struct pgsql_conn *conn, struct cursor *body)
     uint8_t type;
 
     while ((type = cursor_u8(body)) != 0) {
-        const char *text = read_text(body);
+        const char *text = (const char *)body->data + body->pos;
+        size_t len = strnlen(text, cursor_left(body));
 
+        if (cursor_bytes(body, len + 1) == NULL)
+            return;
         if (type == 'M')
             snprintf(conn->error, sizeof conn->error, "%.*s",
                      (int)strcspn(text, "\n"), text);
@@ -134,10 +122,14 @@ static void read_columns(struct pgsql_conn *conn, struct cursor *body)
     if (conn->has_result)
         return;
     conn->has_result = true;
-    for (conn->columns = 0; conn->columns < count && !body->bad;
-         conn->columns++) {
-        add_text(&conn->names, read_text(body));
-        cursor_bytes(body, 18);
+    for (conn->columns = 0; conn->columns < count; conn->columns++) {
+        const char *text = (const char *)body->data + body->pos;
+        size_t len = strnlen(text, cursor_left(body));
+
+        if (cursor_bytes(body, len + 1) == NULL ||
+            cursor_bytes(body, 18) == NULL)
+            return;
+        buf_bytes(&conn->names, text, len + 1);
     }
 }
 
@@ -238,6 +230,11 @@ static bool finish(struct pgsql_conn *conn)
             return disconnect(conn, "no answer in time");
     }
     return !conn->failed;
+}
+
+static void add_text(struct buf *out, const char *text)
+{
+    buf_bytes(out, text, strlen(text) + 1);
 }
 
 static bool send_message(struct pgsql_conn *conn, struct buf *out, size_t at)

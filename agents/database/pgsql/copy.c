@@ -2,7 +2,6 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <glob.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -151,7 +150,9 @@ static int swap(void *context)
                 "deleting the old data to make room for the copy");
     }
     if (choose_kept(paths, backup->old, kept) != OCF_SUCCESS ||
-        pgsql_rewind_commit(paths) != OCF_SUCCESS ||
+        (pgsql_paths_has(paths, DIRECTORY "/patch") &&
+         PGSQL_SCRIPT(paths, "commit_rewind", paths->data) != OCF_SUCCESS) ||
+        pgsql_rewind_finish(paths) != OCF_SUCCESS ||
         PGSQL_SCRIPT(paths, "swap", paths->data) != OCF_SUCCESS)
         return 1;
     if (kept[0] == '\0' || !pgsql_paths_has(paths, kept))

@@ -11,7 +11,6 @@
 
 #include "agents/common/as_user.h"
 #include "agents/database/pgsql/account.h"
-#include "agents/database/pgsql/backlog.h"
 #include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/describe.h"
 #include "agents/database/pgsql/full_disk.h"
@@ -55,15 +54,6 @@ static uint64_t count_sleeps(int pid)
                    sizeof text);
     line = strstr(text, field);
     return line != NULL ? strtoull(line + strlen(field), NULL, 10) : 0;
-}
-
-/* A query on a standby can block replay indefinitely. */
-static void terminate_readers(struct pgsql_session *session)
-{
-    pgsql_conn_query(
-        session->conn,
-        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE "
-        "backend_type = 'client backend' AND xact_start IS NOT NULL");
 }
 
 static bool is_paused(struct pgsql_session *session)
@@ -139,8 +129,12 @@ static int finish_replay(struct pgsql_session *session)
         }
         if (ocf_now_ms() >= until_ms)
             return EINPROGRESS;
+        /* A query on a standby can block replay indefinitely. */
         if (ocf_now_ms() - started_ms > READERS_MS)
-            terminate_readers(session);
+            pgsql_conn_query(
+                conn,
+                "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE "
+                "backend_type = 'client backend' AND xact_start IS NOT NULL");
         poll(NULL, 0, 1);
     }
     return 0;
@@ -179,18 +173,6 @@ static bool remove_later_histories(struct pgsql_session *session, bool *removed)
     return true;
 }
 
-/* Restarts a server that accepts no queries, if it is a primary or has a source. Otherwise
- * returns `rc`. */
-static int demote_by_restart(struct pgsql_session *session, int rc)
-{
-    char conninfo[PGSQL_SESSION_CONNINFO_BYTES];
-
-    pgsql_unready_conninfo(&session->paths, conninfo, sizeof conninfo);
-    return *conninfo != '\0' || pgsql_start_is_primary(&session->paths)
-               ? pgsql_session_restart(session)
-               : rc;
-}
-
 static int stop_writes(struct pgsql_session *session)
 {
     int rc;
@@ -205,8 +187,12 @@ static int stop_writes(struct pgsql_session *session)
         !pgsql_conn_query(session->conn,
                           "SELECT pg_is_in_recovery()::int AS standby"))
         rc = pgsql_session_query_failed(session);
+    /* A server that accepts no queries is restarted, if it is a primary or has a source. */
     if (rc == EBUSY || (rc == 0 && session->unready))
-        return demote_by_restart(session, rc);
+        return *pgsql_unready_conninfo(&session->paths) != '\0' ||
+                       pgsql_start_is_primary(&session->paths)
+                   ? pgsql_session_restart(session)
+                   : rc;
     if (rc != 0 || pgsql_conn_number(session->conn, "standby") == 1)
         return rc;
     pgsql_shutdown_prepare(session);
@@ -305,21 +291,6 @@ static int prove_origin(struct pgsql_session *session, const char *node)
                : pgsql_session_fail(session, "cannot set hotwarm.origin");
 }
 
-/* A standby with a different database stays isolated, and the next status reports it as
- * refused. A source that cannot be queried is not followed yet. */
-static int set_source_if_same(struct pgsql_session *session, const char *node)
-{
-    char trouble[DRIVER_TROUBLE_BYTES];
-    enum pgsql_receiver_origin origin =
-        pgsql_receiver_origin(session, node, trouble);
-
-    if (origin == PGSQL_RECEIVER_UNKNOWN)
-        return database_trouble(session->database, "%s", trouble);
-    if (origin == PGSQL_RECEIVER_SAME)
-        return set_source(session, node);
-    return pgsql_paths_write(&session->paths, PGSQL_FILE("refused"), node);
-}
-
 /* For an isolated server that accepts queries. */
 static int prepare_to_follow(struct pgsql_session *session)
 {
@@ -335,6 +306,8 @@ static int prepare_to_follow(struct pgsql_session *session)
 static int follow(void *context, const char *node)
 {
     struct pgsql_session *session = context;
+    char trouble[DRIVER_TROUBLE_BYTES];
+    enum pgsql_receiver_origin origin;
     int rc = demote(session);
 
     if (rc == EINPROGRESS)
@@ -350,7 +323,16 @@ static int follow(void *context, const char *node)
     rc = prepare_to_follow(session);
     if (rc == 0)
         rc = prove_origin(session, node);
-    return rc != 0 ? rc : set_source_if_same(session, node);
+    if (rc != 0)
+        return rc;
+    /* A standby with a different database stays isolated, and the next status reports it as
+     * refused. A source that cannot be queried is not followed yet. */
+    origin = pgsql_receiver_origin(session, node, trouble);
+    if (origin == PGSQL_RECEIVER_UNKNOWN)
+        return database_trouble(session->database, "%s", trouble);
+    if (origin == PGSQL_RECEIVER_SAME)
+        return set_source(session, node);
+    return pgsql_paths_write(&session->paths, PGSQL_FILE("refused"), node);
 }
 
 /* The positions show that both have the same origin, unless this one is only claimed. */
@@ -400,7 +382,8 @@ static int fetch(void *context, const char *node, const struct position *until)
             return demote(session);
         if (ocf_now_ms() - checked_ms > 1000) {
             checked_ms = ocf_now_ms();
-            if (pgsql_receiver_is_refused(session, node, &now, trouble))
+            if (pgsql_receiver_is_refused(session, node, false, "", &now, 0,
+                                          trouble))
                 rc = ENODATA;
         }
         poll(NULL, 0, PAUSE_MS);
@@ -631,7 +614,7 @@ static int promote(void *context, uint64_t term)
 const struct driver pgsql_driver = {.status = pgsql_upkeep_and_report,
                                     .describe = pgsql_describe,
                                     .demote = demote,
-                                    .await_replay = pgsql_backlog_await,
+                                    .await_replay = pgsql_receiver_await_replay,
                                     .flush = pgsql_shutdown_flush,
                                     .drain = pgsql_shutdown_drain,
                                     .follow = follow,

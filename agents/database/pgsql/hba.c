@@ -30,10 +30,7 @@ static bool list_peers(const struct ocf *ocf, bool tls, char peers[PEERS_BYTES])
         (size_t)snprintf(peers, PEERS_BYTES, "%s %s", tls ? "hostssl" : "host",
                          ocf_text(ocf, PGSQL_REPUSER));
     if (nodes_read_links(paths_corosync_conf(),
-                         ocf_given(ocf, DATABASE_ADDRESSES)
-                             ? ocf_text(ocf, DATABASE_ADDRESSES)
-                             : "",
-                         &nodes) != 0)
+                         ocf_text(ocf, DATABASE_ADDRESSES), &nodes) != 0)
         return false;
     for (size_t i = 0; i < nodes.count; i++)
         len += (size_t)snprintf(peers + len, PEERS_BYTES - len, " %s",
@@ -74,25 +71,13 @@ bool pgsql_hba_refresh(const struct pgsql_paths *paths, struct pgsql_conn *conn)
                         peers) == OCF_SUCCESS;
 }
 
-/* The number of lines before the rules of pg_hba.conf. */
-static uint64_t count_own_lines(const char *head)
-{
-    const char *last = strstr(head, "\n# Clients\n");
-    uint64_t count = 1;
-
-    if (last == NULL)
-        return 0;
-    for (; head <= last; head++)
-        count += *head == '\n';
-    return count;
-}
-
 /* A rule that has both an error and a type only cannot match, as hostssl with ssl = off.
  * PostgreSQL 16 and later include pg_hba.conf, and have file_name. */
 void pgsql_hba_add_invalid(const struct pgsql_paths *paths,
                            struct pgsql_conn *conn, struct settings *settings)
 {
     char head[2 * HEAD_BYTES], path[LINE_BYTES], place[2 * LINE_BYTES];
+    const char *last;
     uint64_t line, own;
 
     if (!pgsql_conn_query(conn, "SELECT * FROM pg_hba_file_rules WHERE error "
@@ -103,7 +88,11 @@ void pgsql_hba_add_invalid(const struct pgsql_paths *paths,
     snprintf(path, sizeof path, "%s", pgsql_conn_text(conn, "file_name"));
     if (path[0] == '\0') {
         smallfile_read(&paths->dir, hba_file, head, sizeof head);
-        own = count_own_lines(head);
+        /* The number of lines before the rules of pg_hba.conf. */
+        last = strstr(head, "\n# Clients\n");
+        own = last != NULL;
+        for (const char *c = head; last != NULL && c <= last; c++)
+            own += *c == '\n';
         if (line > own && sscanf(head, "# Made from %511[^\n:]", path) == 1)
             line -= own;
     }

@@ -96,17 +96,17 @@ bool pgsql_paths_find_data(const struct ocf *ocf, struct pgsql_paths *paths)
 /* Debian's /usr/bin has only wrappers, which choose a version themselves. */
 static bool try_version(struct pgsql_paths *paths, const char *version)
 {
+    static const char *const prefixes[] = {"/usr/lib/postgresql/",
+                                           "/usr/pgsql-"};
     int len = (int)strspn(version, "0123456789");
 
-    if (len == 0)
-        return false;
-    snprintf(paths->bin, sizeof paths->bin, "/usr/lib/postgresql/%.*s/bin", len,
-             version);
-    if (pgsql_paths_can(paths->bin, "postgres", X_OK))
-        return true;
-    snprintf(paths->bin, sizeof paths->bin, "/usr/pgsql-%.*s/bin", len,
-             version);
-    return pgsql_paths_can(paths->bin, "postgres", X_OK);
+    for (size_t i = 0; len > 0 && i < 2; i++) {
+        snprintf(paths->bin, sizeof paths->bin, "%s%.*s/bin", prefixes[i], len,
+                 version);
+        if (pgsql_paths_can(paths->bin, "postgres", X_OK))
+            return true;
+    }
+    return false;
 }
 
 /* Uses the version of the data. Without data, it uses the version in the directory's name,

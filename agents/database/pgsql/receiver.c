@@ -1,6 +1,7 @@
 #include "agents/database/pgsql/receiver.h"
 
 #include <assert.h>
+#include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
@@ -16,6 +17,11 @@ enum {
     WATCH_MS = 2000,  /* for streaming or replay to resume */
     CONNECT_MS = 300, /* for a new source */
     PAUSE_MS = 20,
+    REPLAY_PAUSE_MS = 10,
+    BLOCKED_MS = 1000,
+    ANSWER_MS = 2000,
+    /* The flushed WAL may end within a record, which is replayed only after the next flush. */
+    RECORD_BYTES = 256 << 10,
     SILENT_S = 10, /* wal_receiver_timeout */
     /* Lag is reported from FAR_MB, or from SOME_MB and LONG_S together. */
     FAR_MB = 256,
@@ -70,13 +76,13 @@ enum pgsql_receiver_origin pgsql_receiver_origin(
     return origin;
 }
 
-/* Like the WAL receiver, requests WAL from the start of the segment. With `of_primary`, the
- * refusal of a server in recovery does not count: while a server that archives is promoted,
- * its last segment is missing for a moment. */
-static bool is_refused(const struct pgsql_session *session, const char *source,
-                       bool of_primary, const char *slot,
-                       const struct position *position, uint64_t segment,
-                       char trouble[DRIVER_TROUBLE_BYTES])
+/* While a server that archives is promoted, its last segment is missing for a moment. */
+bool pgsql_receiver_is_refused(const struct pgsql_session *session,
+                               const char *source, bool of_primary,
+                               const char *slot,
+                               const struct position *position,
+                               uint64_t segment,
+                               char trouble[DRIVER_TROUBLE_BYTES])
 {
     uint64_t at = position->parts[0].last;
     enum pgsql_receiver_origin origin;
@@ -102,23 +108,13 @@ static bool is_refused(const struct pgsql_session *session, const char *source,
     return !streaming && !early;
 }
 
-bool pgsql_receiver_is_refused(const struct pgsql_session *session,
-                               const char *source,
-                               const struct position *position,
-                               char trouble[DRIVER_TROUBLE_BYTES])
-{
-    return is_refused(session, source, false, "", position, 0, trouble);
-}
-
 /* --- querying the standby --- */
 
 struct sample {
     bool streaming, paused;
-    uint64_t silent_s;    /* since the last message */
     uint64_t reloaded_ms; /* since the configuration was read */
-    uint64_t age_s;       /* of the last replayed commit */
-    uint64_t replayed, unapplied, behind, segment; /* bytes */
-    char conninfo[PGSQL_SESSION_CONNINFO_BYTES], slot[64], wait_event[64];
+    uint64_t replayed, unapplied, segment; /* bytes */
+    char conninfo[PGSQL_SESSION_CONNINFO_BYTES];
 };
 
 static bool take_sample(struct pgsql_conn *conn, struct sample *now)
@@ -146,18 +142,12 @@ static bool take_sample(struct pgsql_conn *conn, struct sample *now)
     *now = (struct sample){
         .streaming = strcmp(pgsql_conn_text(conn, "status"), "streaming") == 0,
         .paused = pgsql_conn_number(conn, "paused") == 1,
-        .silent_s = pgsql_conn_number(conn, "silent"),
         .reloaded_ms = pgsql_conn_number(conn, "reloaded"),
-        .age_s = pgsql_conn_number(conn, "age"),
         .replayed = pgsql_conn_number(conn, "replayed"),
         .unapplied = pgsql_conn_number(conn, "unapplied"),
-        .behind = pgsql_conn_number(conn, "behind"),
         .segment = pgsql_conn_number(conn, "segment")};
     snprintf(now->conninfo, sizeof now->conninfo, "%s",
              pgsql_conn_text(conn, "conninfo"));
-    snprintf(now->slot, sizeof now->slot, "%s", pgsql_conn_text(conn, "slot"));
-    snprintf(now->wait_event, sizeof now->wait_event, "%s",
-             pgsql_conn_text(conn, "waits"));
     return true;
 }
 
@@ -193,13 +183,17 @@ static bool let_connect(const struct pgsql_session *session, struct sample *now)
     return take_sample(session->conn, now);
 }
 
+/* The connection still has the row of `now`. */
 static void diagnose(const struct pgsql_session *session,
                      const struct sample *now, uint64_t replayed,
                      struct driver_status *status)
 {
     const size_t size = sizeof status->trouble;
     char error[DRIVER_TROUBLE_BYTES] = "";
-    uint64_t mb = now->behind >> 20;
+    const struct pgsql_conn *row = session->conn;
+    const char *slot = pgsql_conn_text(row, "slot");
+    const char *event = pgsql_conn_text(row, "waits");
+    uint64_t mb = pgsql_conn_number(row, "behind") >> 20;
 
     if (now->paused && pgsql_standby_settings_are_outgrown(session)) {
         status->stopped = true;
@@ -209,9 +203,10 @@ static void diagnose(const struct pgsql_session *session,
     } else if (now->paused) {
         snprintf(status->trouble, size,
                  "replay is paused: SELECT pg_wal_replay_resume()");
-    } else if (!now->streaming && now->slot[0] != '\0' &&
-               is_refused(session, status->source, false, now->slot,
-                          &status->position, now->segment, error)) {
+    } else if (!now->streaming && slot[0] != '\0' &&
+               pgsql_receiver_is_refused(session, status->source, false, slot,
+                                         &status->position, now->segment,
+                                         error)) {
         /* A missing slot must not cause a copy, so the slot is tried separately. */
         status->stopped = true;
         snprintf(status->trouble, size,
@@ -220,15 +215,16 @@ static void diagnose(const struct pgsql_session *session,
         snprintf(status->trouble, size,
                  "not connected to %.80s yet: see the server's log",
                  status->source);
-    } else if (now->silent_s >= SILENT_S) {
+    } else if (pgsql_conn_number(row, "silent") >= SILENT_S) {
         snprintf(status->trouble, size,
                  "no message from %.80s for %" PRIu64 " seconds",
-                 status->source, now->silent_s);
+                 status->source, pgsql_conn_number(row, "silent"));
     } else if (is_stuck(now, replayed)) {
         snprintf(status->trouble, size,
                  "replay does not advance (wait event: %s)",
-                 now->wait_event[0] != '\0' ? now->wait_event : "none");
-    } else if (mb >= FAR_MB || (mb >= SOME_MB && now->age_s >= LONG_S)) {
+                 event[0] != '\0' ? event : "none");
+    } else if (mb >= FAR_MB ||
+               (mb >= SOME_MB && pgsql_conn_number(row, "age") >= LONG_S)) {
         snprintf(status->trouble, size, "replay is %" PRIu64 " MB behind %.80s",
                  mb, status->source);
     }
@@ -252,9 +248,9 @@ int pgsql_receiver_status(struct pgsql_session *session,
     if (!let_connect(session, &now))
         return pgsql_session_query_failed(session);
     if (!now.streaming && !now.paused)
-        status->refused =
-            is_refused(session, status->source, true, "", &status->position,
-                       now.segment, status->trouble);
+        status->refused = pgsql_receiver_is_refused(
+            session, status->source, true, "", &status->position, now.segment,
+            status->trouble);
     if (status->trouble[0] == '\0') {
         if (!watch(session, replayed, &now))
             return pgsql_session_query_failed(session);
@@ -270,4 +266,55 @@ int pgsql_receiver_status(struct pgsql_session *session,
                  "primary_conninfo was changed");
     }
     return 0;
+}
+
+/* --- the WAL that a standby knows of, and has not yet replayed --- */
+
+/* Leaves the row. False also if the standby does not stream. */
+static bool query_replay(struct pgsql_conn *conn)
+{
+    pgsql_conn_set_deadline(conn, ocf_now_ms() + ANSWER_MS);
+    return pgsql_conn_query(
+               conn,
+               "SELECT (status = 'streaming')::int AS streams, "
+               "greatest(latest_end_lsn, pg_last_wal_receive_lsn()) - '0/0' AS "
+               "known, pg_last_wal_replay_lsn() - '0/0' AS replayed, "
+               "(pg_is_wal_replay_paused() OR EXISTS (SELECT FROM "
+               "pg_stat_get_activity(NULL) WHERE backend_type = 'startup' AND "
+               "(wait_event_type IN ('Lock', 'BufferPin') OR wait_event ~ "
+               "'^(RecoveryConflict|BufferCleanup)')))::int AS blocked FROM "
+               "pg_stat_get_wal_receiver()") &&
+           pgsql_conn_number(conn, "streams") == 1;
+}
+
+static int await_replayed(struct pgsql_conn *conn, uint64_t lsn,
+                          uint64_t until_ms)
+{
+    uint64_t moved_ms = ocf_now_ms();
+
+    while (pgsql_conn_number(conn, "replayed") + RECORD_BYTES < lsn) {
+        if (pgsql_conn_number(conn, "blocked") == 0)
+            moved_ms = ocf_now_ms();
+        else if (ocf_now_ms() - moved_ms >= BLOCKED_MS)
+            return 1;
+        if (ocf_now_ms() >= until_ms)
+            return EINPROGRESS;
+        poll(NULL, 0, REPLAY_PAUSE_MS);
+        if (!query_replay(conn))
+            return 1;
+    }
+    return 0;
+}
+
+int pgsql_receiver_await_replay(void *context, uint64_t until_ms)
+{
+    bool refused;
+    struct pgsql_conn *conn =
+        pgsql_session_peek(context, ocf_now_ms() + ANSWER_MS, &refused);
+    int rc = 1;
+
+    if (conn != NULL && query_replay(conn))
+        rc = await_replayed(conn, pgsql_conn_number(conn, "known"), until_ms);
+    pgsql_conn_close(conn);
+    return rc;
 }

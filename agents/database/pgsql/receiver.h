@@ -29,11 +29,17 @@ enum pgsql_receiver_origin pgsql_receiver_origin(
     const struct pgsql_session *session, const char *source,
     char trouble[DRIVER_TROUBLE_BYTES]);
 
-/* Whether `source` refuses to stream from this position. `trouble` gets its error, or the
- * connection's. */
+/* Whether `source` refuses to stream from this position, with that slot or "". Given the size of a
+ * `segment`, it requests WAL from the start of one, like the WAL receiver. `trouble` gets the source's
+ * error, or the connection's. With `of_primary`, the refusal of a server in recovery does not count. */
 bool pgsql_receiver_is_refused(const struct pgsql_session *session,
-                               const char *source,
+                               const char *source, bool of_primary,
+                               const char *slot,
                                const struct position *position,
+                               uint64_t segment,
                                char trouble[DRIVER_TROUBLE_BYTES]);
+
+/* `await_replay` of driver.h. */
+int pgsql_receiver_await_replay(void *context, uint64_t until_ms);
 
 #endif

@@ -8,9 +8,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "agents/common/argv.h"
 #include "agents/common/as_user.h"
 #include "agents/database/pgsql/script.h"
-#include "lib/buf.h"
 
 #define JOB "pgsql_tmp_hotwarm"
 
@@ -31,7 +31,7 @@ struct patcher {
     char failed[NAME_BYTES]; /* the file to name in an error */
 
     /* Files of one file system that are patched, but not yet flushed and linked. */
-    struct buf batch;
+    struct argv batch;
     off_t batch_bytes;
     dev_t device;
     int member; /* one of them, or -1 */
@@ -78,17 +78,15 @@ static int copy_part(int from, int to, off_t offset, off_t length)
 /* A sparse file may go only when its parts are on the disk in their new place. */
 static int link_batch(struct patcher *patcher)
 {
-    char path[PATH_BYTES], spare[PATH_BYTES];
-    const char *name;
+    char path[PATH_BYTES], spare[PATH_BYTES], *name;
     int rc = 0;
 
     if (patcher->member < 0)
         return 0;
     if (syncfs(patcher->member) != 0)
         rc = errno;
-    for (size_t at = 0; rc == 0 && at < patcher->batch.len;
-         at += strlen(name) + 1) {
-        name = (const char *)patcher->batch.data + at;
+    for (size_t i = 0; rc == 0 && i < patcher->batch.count; i++) {
+        name = patcher->batch.words[i];
         snprintf(path, sizeof path, JOB "/new/%s", name);
         snprintf(spare, sizeof spare, JOB "/new/%s.link", name);
         if ((linkat(patcher->data, name, patcher->data, spare, 0) != 0 &&
@@ -100,7 +98,7 @@ static int link_batch(struct patcher *patcher)
     }
     close(patcher->member);
     patcher->member = -1;
-    patcher->batch.len = 0;
+    argv_free(&patcher->batch);
     patcher->batch_bytes = 0;
     return rc;
 }
@@ -125,7 +123,7 @@ static int open_old(struct patcher *patcher, int from, int *to)
         (old.st_size != sparse.st_size && ftruncate(*to, sparse.st_size) != 0))
         return errno;
     patcher->device = old.st_dev;
-    buf_bytes(&patcher->batch, patcher->name, strlen(patcher->name) + 1);
+    argv_add(&patcher->batch, "%s", patcher->name);
     if (patcher->member < 0)
         patcher->member = dup(*to);
     return patcher->member < 0 ? errno : 0;
@@ -180,7 +178,7 @@ static int patch_all(struct patcher *patcher, const char *data)
     if (patcher->data >= 0)
         close(patcher->data);
     fclose(patcher->list);
-    buf_free(&patcher->batch);
+    argv_free(&patcher->batch);
     return rc;
 }
 
@@ -203,14 +201,4 @@ int pgsql_rewind_finish(const struct pgsql_paths *paths)
     return OCF_FAIL(paths->ocf, OCF_ERR_GENERIC,
                     "cannot finish the rewind of %s/%s: %s", paths->data,
                     patcher.failed, strerror(rc));
-}
-
-int pgsql_rewind_commit(const struct pgsql_paths *paths)
-{
-    int code;
-
-    if (!pgsql_paths_has(paths, JOB "/patch"))
-        return OCF_SUCCESS;
-    code = PGSQL_SCRIPT(paths, "commit_rewind", paths->data);
-    return code == OCF_SUCCESS ? pgsql_rewind_finish(paths) : code;
 }

@@ -23,9 +23,8 @@
 
 #include "agents/database/pgsql/paths.h"
 
-/* Patches the stopped server's data, if the finished job is a rewind. _finish completes an
- * interrupted commit, if there is one. Both return an enum ocf_exit, with a reason. */
-int pgsql_rewind_commit(const struct pgsql_paths *paths);
+/* Patches the stopped server's data, if a rewind has been committed, also after an interruption.
+ * Returns an enum ocf_exit, with a reason. */
 int pgsql_rewind_finish(const struct pgsql_paths *paths);
 
 #endif

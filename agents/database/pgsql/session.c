@@ -16,7 +16,6 @@
 
 #include "agents/common/as_user.h"
 #include "agents/database/pgsql/account.h"
-#include "agents/database/pgsql/installation.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/start.h"
 #include "agents/database/pgsql/unready.h"
@@ -24,7 +23,6 @@
 #include "lib/mem.h"
 
 enum {
-    PAUSE_MS = 10,
     UNREADY_MS = 2000, /* of waiting for WAL make a standby unready */
     READY_MS = UNREADY_MS + 1000,
     RESTART_MS = 10000,
@@ -92,46 +90,17 @@ struct pgsql_conn *pgsql_session_connect(const struct pgsql_session *session,
                          &refused, why);
 }
 
-static bool can_connect(struct pgsql_session *session)
-{
-    return ocf_good(session->ocf, PGSQL_PGPORT) &&
-           (session->found ||
-            pgsql_paths_find_data(session->ocf, &session->paths));
-}
-
 struct pgsql_conn *pgsql_session_peek(struct pgsql_session *session,
-                                      uint64_t until_ms)
+                                      uint64_t until_ms, bool *refused)
 {
     char why[PGSQL_CONN_WHY_BYTES];
-    bool refused;
 
-    return can_connect(session)
-               ? connect_until(session, "postgres", until_ms, &refused, why)
-               : NULL;
-}
-
-bool pgsql_session_answers(struct pgsql_session *session, uint64_t until_ms)
-{
-    char why[PGSQL_CONN_WHY_BYTES];
-    struct program_seen seen;
-    struct pgsql_conn *conn;
-    bool refused;
-
-    /* A server that the agent has no means to query does not count as hung. */
-    if (!can_connect(session))
-        return true;
-    while ((conn = connect_until(session, "postgres", until_ms, &refused,
-                                 why)) == NULL &&
-           !refused && ocf_now_ms() < until_ms) {
-        program_look_briefly(session->ocf, &seen);
-        if (program_has_ended(&seen))
-            return false;
-        poll(NULL, 0, PAUSE_MS);
-    }
-    if (conn == NULL)
-        return refused;
-    pgsql_conn_close(conn);
-    return true;
+    *refused = true;
+    if (!ocf_good(session->ocf, PGSQL_PGPORT) ||
+        (!session->found &&
+         !pgsql_paths_find_data(session->ocf, &session->paths)))
+        return NULL;
+    return connect_until(session, "postgres", until_ms, refused, why);
 }
 
 bool pgsql_session_find_paths(struct pgsql_session *session)
@@ -140,15 +109,6 @@ bool pgsql_session_find_paths(struct pgsql_session *session)
         session->found =
             pgsql_paths_find(session->ocf, &session->paths) == OCF_SUCCESS;
     return session->found;
-}
-
-/* A server that is shutting down also refuses connections, but waiting does not help. */
-static bool is_stopping(const struct pgsql_paths *paths)
-{
-    char text[2 * PGSQL_PATHS_BYTES];
-
-    return smallfile_read(&paths->dir, "postmaster.pid", text, sizeof text) &&
-           strstr(text, "\nstopping") != NULL;
 }
 
 struct attempt {
@@ -162,7 +122,7 @@ static enum startup_state probe(void *context,
 {
     struct attempt *attempt = context;
     struct pgsql_session *session = attempt->session;
-    char why[PGSQL_CONN_WHY_BYTES];
+    char why[PGSQL_CONN_WHY_BYTES], text[2 * PGSQL_PATHS_BYTES];
     bool refused;
 
     session->conn = connect_until(
@@ -186,8 +146,10 @@ static enum startup_state probe(void *context,
         attempt->until_ms = pgsql_session_patience(session, READY_MS);
         return STARTUP_SILENT;
     }
-    return refused && !is_stopping(&session->paths) ? STARTUP_LOADING
-                                                    : STARTUP_SILENT;
+    /* A server that is shutting down also refuses connections, but waiting does not help. */
+    smallfile_read(&session->paths.dir, "postmaster.pid", text, sizeof text);
+    return refused && strstr(text, "\nstopping") == NULL ? STARTUP_LOADING
+                                                         : STARTUP_SILENT;
 }
 
 int pgsql_session_await(struct pgsql_session *session, uint64_t until_ms)
@@ -307,7 +269,7 @@ int pgsql_session_restart(struct pgsql_session *session)
 
 /* --- settings --- */
 
-/* ALTER SYSTEM flushes several times, for which clients would wait in a failover. */
+/* Looks first: ALTER SYSTEM flushes several times, for which clients would wait in a failover. */
 bool pgsql_session_set(struct pgsql_session *session, const char *name,
                        const char *value)
 {
@@ -331,11 +293,10 @@ bool pgsql_session_reload(struct pgsql_session *session)
     struct pgsql_conn *conn = session->conn;
     char before[64];
 
-    if (!pgsql_conn_query(conn, "SELECT pg_conf_load_time() AS at"))
+    if (!pgsql_conn_query(conn,
+                          "SELECT pg_conf_load_time() AS at, pg_reload_conf()"))
         return false;
     snprintf(before, sizeof before, "%s", pgsql_conn_text(conn, "at"));
-    if (!pgsql_conn_query(conn, "SELECT pg_reload_conf()"))
-        return false;
     while (pgsql_conn_query(conn, "SELECT pg_conf_load_time() AS at")) {
         if (strcmp(pgsql_conn_text(conn, "at"), before) != 0)
             return true;
@@ -369,6 +330,17 @@ static void append_options(const struct pgsql_session *session,
                  host + strlen(mark));
 }
 
+/* Earlier versions of the agent did not pass cluster_name on the command line. */
+static bool has_name(const struct pgsql_paths *paths, const char *name)
+{
+    static char text[PGSQL_PATHS_CONF_BYTES];
+    char option[512];
+
+    snprintf(option, sizeof option, "\"cluster_name=%s\"", name);
+    return smallfile_read(&paths->dir, "postmaster.opts", text, sizeof text) &&
+           strstr(text, option) != NULL;
+}
+
 void pgsql_session_conninfo(const struct pgsql_session *session,
                             const char *node, const char *as,
                             char text[PGSQL_SESSION_CONNINFO_BYTES])
@@ -380,7 +352,7 @@ void pgsql_session_conninfo(const struct pgsql_session *session,
         streams ? "-cwal_sender_timeout=5s"
                 : "'-cwal_sender_timeout=5s -csynchronous_commit=local'";
 
-    if (!streams || !pgsql_start_has_name(&session->paths, as))
+    if (!streams || !has_name(&session->paths, as))
         snprintf(name, sizeof name, " application_name='%.*s'",
                  PGSQL_SESSION_NAME_MAX, as);
     snprintf(text, PGSQL_SESSION_CONNINFO_BYTES,
@@ -411,8 +383,10 @@ struct pgsql_libpq *pgsql_session_connect_to(
         return conn;
     conn = pgsql_libpq_open(conninfo, replication, paths->dir.uid, until_ms,
                             again);
-    if (conn == NULL)
+    if (conn == NULL) {
+        pgsql_paths_remove(paths, PGSQL_FILE("key"));
         pgsql_account_apply_key(paths, NULL);
+    }
     return conn;
 }
 

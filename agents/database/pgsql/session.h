@@ -72,12 +72,9 @@ struct pgsql_conn *pgsql_session_connect(const struct pgsql_session *session,
                                          char why[PGSQL_CONN_WHY_BYTES]);
 
 /* The same for an action that must change nothing. It sets no reason, and gives up at
- * `until_ms`. */
+ * `until_ms`. *refused: the server has refused, or the agent has no means to reach it. */
 struct pgsql_conn *pgsql_session_peek(struct pgsql_session *session,
-                                      uint64_t until_ms);
-
-/* Implements database_kind.answers. */
-bool pgsql_session_answers(struct pgsql_session *session, uint64_t until_ms);
+                                      uint64_t until_ms, bool *refused);
 
 /* Sets the reason to `what` and the last statement's error. Returns 1. */
 int pgsql_session_fail(const struct pgsql_session *session, const char *what);

@@ -112,7 +112,7 @@ bool pgsql_shutdown_drain(void *context, const char *node)
     struct pgsql_session *session = context;
     char why[PGSQL_CONN_WHY_BYTES];
     struct pgsql_libpq *standby;
-    bool done;
+    bool done = false;
 
     if (!is_primary(session) || !pgsql_installation_is_tested(&session->paths))
         return false;
@@ -124,19 +124,18 @@ bool pgsql_shutdown_drain(void *context, const char *node)
     /* The copy of a slot that was dropped just now must not return. */
     pgsql_slot_copies_store(session);
     /* Slots are copied from the old primary when it runs again. */
-    if (!PGSQL_CONN_HOLDS(session->conn,
-                          "NOT EXISTS (SELECT FROM pg_replication_slots "
-                          "WHERE " PGSQL_SLOT_OF_USER ")")) {
-        pgsql_libpq_close(standby);
-        return false;
+    if (PGSQL_CONN_HOLDS(session->conn,
+                         "NOT EXISTS (SELECT FROM pg_replication_slots "
+                         "WHERE " PGSQL_SLOT_OF_USER ")")) {
+        pgsql_shutdown_prepare(session);
+        session->drained = true;
+        refuse_logins(session);
+        done = pgsql_session_shut_down(session) == OCF_SUCCESS;
+        pgsql_libpq_set_deadline(
+            standby,
+            budget_within_ms(session->database, BUDGET_WAIT, STANDBY_MS));
+        done = done && has_shutdown_checkpoint(session, standby);
     }
-    pgsql_shutdown_prepare(session);
-    session->drained = true;
-    refuse_logins(session);
-    done = pgsql_session_shut_down(session) == OCF_SUCCESS;
-    pgsql_libpq_set_deadline(
-        standby, budget_within_ms(session->database, BUDGET_WAIT, STANDBY_MS));
-    done = done && has_shutdown_checkpoint(session, standby);
     pgsql_libpq_close(standby);
     return done;
 }

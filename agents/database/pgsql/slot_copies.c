@@ -247,7 +247,6 @@ static void drop_outdated(struct pgsql_session *session)
                          "current_setting('max_wal_size'))) FROM "
                          "pg_replication_slots",
                          role_of(session)) &&
-
         pgsql_conn_query(
             conn,
             "DO $hotwarm$ BEGIN EXECUTE format('ALTER ROLE %%I IN DATABASE "
@@ -464,29 +463,22 @@ void pgsql_slot_copies_keep_wal(struct pgsql_session *session, const char *node)
 
 /* --- a promotion --- */
 
-/* The query for the old primary. It leaves out this standby's own slot, which nobody would use,
+/* What to ask the old primary. It leaves out this standby's own slot, which nobody would use,
  * and what the server has synchronized. A logical slot that is ahead of its namesake here is
  * "newer". */
-static bool define_fetch(struct pgsql_conn *conn, struct buf *sql)
+static bool query_wanted(struct pgsql_conn *conn)
 {
-    if (!pgsql_conn_query(
-            conn,
-            "SELECT format('CASE WHEN confirmed_flush_lsn > (%%L::jsonb ->> "
-            "slot_name::text)::pg_lsn THEN ''newer'' ELSE slot_type END', "
-            "(SELECT coalesce(jsonb_object_agg(slot_name, coalesce("
-            "confirmed_flush_lsn, '0/0')), '{}') FROM pg_replication_slots "
-            "WHERE slot_type = 'logical')) AS kind, format('slot_name <> ALL "
-            "(%%L)', array_agg(slot_name::text) || "
-            "current_setting('primary_slot_name')) AS wanted FROM "
-            "pg_replication_slots s WHERE NOT temporary AND wal_status <> "
-            "'lost' AND to_jsonb(s) @> '{\"synced\": true, "
-            "\"invalidation_reason\": null}'"))
-        return false;
-    buf_printf(
-        sql,
-        "SET search_path = pg_catalog; " COPIES("%s") "SELECT text FROM copies",
-        pgsql_conn_text(conn, "wanted"), pgsql_conn_text(conn, "kind"));
-    return true;
+    return pgsql_conn_query(
+        conn, "SELECT format('CASE WHEN confirmed_flush_lsn > (%%L::jsonb ->> "
+              "slot_name::text)::pg_lsn THEN ''newer'' ELSE slot_type END', "
+              "(SELECT coalesce(jsonb_object_agg(slot_name, coalesce("
+              "confirmed_flush_lsn, '0/0')), '{}') FROM pg_replication_slots "
+              "WHERE slot_type = 'logical')) AS kind, format('slot_name <> ALL "
+              "(%%L)', array_agg(slot_name::text) || "
+              "current_setting('primary_slot_name')) AS wanted FROM "
+              "pg_replication_slots s WHERE NOT temporary AND wal_status <> "
+              "'lost' AND to_jsonb(s) @> '{\"synced\": true, "
+              "\"invalidation_reason\": null}'");
 }
 
 int pgsql_slot_copies_fetch(struct pgsql_session *session, const char *node)
@@ -497,10 +489,16 @@ int pgsql_slot_copies_fetch(struct pgsql_session *session, const char *node)
     struct buf sql = {0};
     int some = -1;
 
-    if (define_fetch(session->conn, &sql))
+    if (query_wanted(session->conn)) {
+        buf_printf(&sql,
+                   "SET search_path = pg_catalog; " COPIES(
+                       "%s") "SELECT text FROM copies",
+                   pgsql_conn_text(session->conn, "wanted"),
+                   pgsql_conn_text(session->conn, "kind"));
         source = pgsql_session_connect_to(
             session, node, "database",
             budget_within_ms(session->database, BUDGET_WAIT, QUERY_MS), why);
+    }
     if (source != NULL)
         copies = pgsql_libpq_value(source, buf_text(&sql));
     if (copies == NULL)
@@ -526,7 +524,6 @@ static bool prepare_gap(const struct pgsql_session *session)
 
     if (*slots == '\0')
         return true;
-
     snprintf(text, sizeof text,
              "DO $$ BEGIN WHILE pg_catalog.pg_current_wal_insert_lsn() < '%s' "
              "LOOP PERFORM pg_catalog.pg_create_restore_point('hotwarm gap'), "

@@ -121,15 +121,6 @@ static void add_field(const struct pgsql_session *session, struct argv *command,
         argv_add(command, "%s", value);
 }
 
-static bool tell_loss(const struct pgsql_session *session, const char *name,
-                      const char *reason)
-{
-    struct argv command = {0};
-
-    add_field(session, &command, true, name, reason);
-    return tell(session, &command);
-}
-
 static void lose(struct review *review, const char *name, const char *what)
 {
     const struct pgsql_session *session = review->session;
@@ -142,15 +133,11 @@ static void lose(struct review *review, const char *name, const char *what)
     add_field(session, &review->lose, true, name, reason);
 }
 
-static void add_to_group(struct review *review, const char *name)
+/* Lists the slot in the group as this node's, or removes it from that list. */
+static void set_listed(struct review *review, const char *name, bool listed)
 {
-    add_field(review->session, &review->add, false, name,
-              review->session->database->self);
-}
-
-static void remove_from_group(struct review *review, const char *name)
-{
-    add_field(review->session, &review->remove, false, name, NULL);
+    add_field(review->session, listed ? &review->add : &review->remove, false,
+              name, listed ? review->session->database->self : NULL);
 }
 
 /* A loss is recorded before the slot leaves the list. */
@@ -214,10 +201,8 @@ static void find_changed(struct review *review)
             continue;
         if (mark == MARK_INVALID)
             lose(review, name, pgsql_conn_text(conn, "invalid"));
-        if (mark == MARK_LISTED)
-            add_to_group(review, name);
-        else if (review->role == PGSQL_SLOT_LIST_PRIMARY)
-            remove_from_group(review, name);
+        if (mark == MARK_LISTED || review->role == PGSQL_SLOT_LIST_PRIMARY)
+            set_listed(review, name, mark == MARK_LISTED);
     }
 }
 
@@ -233,7 +218,7 @@ static void find_missing(struct review *review, const char *list,
             mark_of(buf_text(&review->now), name) != MARK_NONE)
             continue;
         if (mark == MARK_LISTED)
-            remove_from_group(review, name);
+            set_listed(review, name, false);
         else
             lose(review, name, "removed by a copy of the data");
     }
@@ -299,7 +284,7 @@ static int find_lost(struct review *review, const redisReply *listed)
 
         mark = mark_of(list, wanted);
         if (mark != MARK_LISTED)
-            remove_from_group(review, wanted);
+            set_listed(review, wanted, false);
         if (mark == MARK_NONE &&
             strcmp(wanted, pgsql_conn_text(conn, "own")) != 0) {
             lose(review, wanted, "missing after the promotion");
@@ -308,7 +293,7 @@ static int find_lost(struct review *review, const redisReply *listed)
     }
     while ((mark = next_slot(&list, name)) != MARK_NONE) {
         if (mark == MARK_LISTED && !has_name(listed, name))
-            add_to_group(review, name);
+            set_listed(review, name, true);
     }
     return count;
 }
@@ -370,25 +355,11 @@ void pgsql_slot_list_note_lost(const struct pgsql_session *session,
 }
 
 /* A slot of the note is lost also if it exists: its consumer may have created it again, and has
- * then skipped rows. `named`: the missing slots have just been reported. */
-static bool report_names(const struct pgsql_session *session, char *names,
-                         const char *reason, bool named)
-{
-    bool of_copies = strstr(reason, "their copies") == reason;
-    const char *name;
-
-    if (of_copies || strstr(names, "those that ") != NULL)
-        return (of_copies && named) || tell_loss(session, "unknown", reason);
-    while ((name = strsep(&names, " ")) != NULL) {
-        if (*name != '\0' && !tell_loss(session, name, reason))
-            return false;
-    }
-    return true;
-}
-
+ * then skipped rows. */
 void pgsql_slot_list_report_lost(struct pgsql_session *session)
 {
     char note[NOTE_BYTES], *rest = note;
+    struct argv command = {0};
     int missing = review_slots(session, PGSQL_SLOT_LIST_PRIMARY, true);
 
     if (missing < 0 ||
@@ -397,10 +368,18 @@ void pgsql_slot_list_report_lost(struct pgsql_session *session)
         return;
     /* The end of a long note is cut off. */
     while (rest != NULL && strchr(rest, '(') != NULL) {
-        char *names = strsep(&rest, "(");
+        char *names = strsep(&rest, "("), *reason = strsep(&rest, ")"), *name;
+        bool of_copies = strstr(reason, "their copies") == reason;
+        bool unnamed = of_copies || strstr(names, "those that ") != NULL;
 
-        if (!report_names(session, names, strsep(&rest, ")"), missing > 0))
-            return;
+        /* The missing slots have just been reported by name. */
+        if (unnamed && !(of_copies && missing > 0))
+            add_field(session, &command, true, "unknown", reason);
+        while (!unnamed && (name = strsep(&names, " ")) != NULL) {
+            if (*name != '\0')
+                add_field(session, &command, true, name, reason);
+        }
     }
-    pgsql_paths_remove(&session->paths, PGSQL_FILE("slots.lost"));
+    if (tell(session, &command))
+        pgsql_paths_remove(&session->paths, PGSQL_FILE("slots.lost"));
 }

@@ -69,8 +69,10 @@ static bool set_mark(const struct pgsql_session *session, const char *mark)
            OCF_SUCCESS;
 }
 
-static void remove_mark(const struct pgsql_session *session)
+static void remove_mark(const struct pgsql_session *session, bool dropped)
 {
+    if (dropped)
+        pgsql_paths_remove(&session->paths, PGSQL_FILE("slots.list"));
     smallfile_remove(&session->paths.dir, PGSQL_FILE("slots.installed"));
     smallfile_remove(&session->paths.dir, PGSQL_FILE("slots"));
 }
@@ -98,7 +100,7 @@ void pgsql_slots_mark_own(const struct pgsql_session *session)
 {
     forget_attempt(session);
     if (pgsql_slots_are_taken(session))
-        remove_mark(session);
+        remove_mark(session, false);
 }
 
 static bool are_stale(const struct pgsql_session *session)
@@ -119,12 +121,6 @@ void pgsql_slots_list(struct pgsql_session *session)
                                             : PGSQL_SLOT_LIST_FORMER);
     else if (!pgsql_slots_are_taken(session))
         pgsql_slot_list_update(session, PGSQL_SLOT_LIST_STANDBY);
-}
-
-static void end_stale(const struct pgsql_session *session)
-{
-    pgsql_paths_remove(&session->paths, PGSQL_FILE("slots.list"));
-    remove_mark(session);
 }
 
 /* Takes a condition. The server updates or drops the slots that it has synchronized. A
@@ -178,7 +174,7 @@ void pgsql_slots_drop_stale(struct pgsql_session *session)
         return;
     pgsql_slots_list(session);
     if (drop_slots(session, stale_condition(session)))
-        end_stale(session);
+        remove_mark(session, true);
     else
         warn(session, "cannot drop outdated replication slots");
 }
@@ -430,7 +426,7 @@ static bool remove_stale(const struct pgsql_session *session)
     if (PGSQL_SCRIPT(&session->paths, "remove_slots", session->paths.data) !=
         OCF_SUCCESS)
         return false;
-    end_stale(session);
+    remove_mark(session, true);
     return true;
 }
 

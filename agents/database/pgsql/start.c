@@ -353,13 +353,3 @@ int pgsql_start_server(const struct database *database,
         code = run_with_options(paths, "examine");
     return code == OCF_SUCCESS ? pgsql_start_standby(paths) : code;
 }
-
-bool pgsql_start_has_name(const struct pgsql_paths *paths, const char *name)
-{
-    static char text[PGSQL_PATHS_CONF_BYTES];
-    char option[TEXT_BYTES];
-
-    snprintf(option, sizeof option, "\"cluster_name=%s\"", name);
-    return smallfile_read(&paths->dir, "postmaster.opts", text, sizeof text) &&
-           strstr(text, option) != NULL;
-}

@@ -55,8 +55,4 @@ int pgsql_start_as_primary(const struct pgsql_paths *paths);
  * starts nor stops a server on such data. */
 const char *pgsql_start_recovery_file(const struct pgsql_paths *paths);
 
-/* Whether the running server has this cluster_name on its command line. Earlier versions of
- * the agent did not pass it. */
-bool pgsql_start_has_name(const struct pgsql_paths *paths, const char *name);
-
 #endif

@@ -44,7 +44,6 @@ int pgsql_status_position(struct pgsql_session *session,
             "%s: hotwarm.origin or the history file of timeline %u is "
             "missing or invalid",
             session->paths.data, timeline);
-
     smallfile_read(&session->paths.dir, "hotwarm.before", before,
                    sizeof before);
     pgsql_position_add_before(position, before);
@@ -135,10 +134,9 @@ static void classify_author(const struct pgsql_session *session,
 static int read_unready(const struct pgsql_session *session,
                         struct driver_status *status)
 {
-    char conninfo[PGSQL_SESSION_CONNINFO_BYTES];
+    const char *conninfo = pgsql_unready_conninfo(&session->paths);
 
     status->truncated = true;
-    pgsql_unready_conninfo(&session->paths, conninfo, sizeof conninfo);
     if (*conninfo != '\0')
         pgsql_session_source_node(session, conninfo, status->source);
     snprintf(status->trouble, sizeof status->trouble, PGSQL_UNREADY_TROUBLE);

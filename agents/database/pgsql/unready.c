@@ -45,20 +45,18 @@ bool pgsql_unready_is_waiting(const struct pgsql_paths *paths)
     return false;
 }
 
-void pgsql_unready_conninfo(const struct pgsql_paths *paths, char *conninfo,
-                            size_t size)
+const char *pgsql_unready_conninfo(const struct pgsql_paths *paths)
 {
     static char text[PGSQL_PATHS_CONF_BYTES];
-    const char *line = text;
+    char *last = text, *next;
+    size_t len;
 
-    conninfo[0] = '\0';
     smallfile_read(&paths->dir, PGSQL_PATHS_AUTO_CONF, text, sizeof text);
-    while ((line = strstr(line, setting)) != NULL) {
-        line += sizeof setting - 1;
-        snprintf(conninfo, size, "%.*s", (int)strcspn(line, "\n"), line);
-        if (conninfo[0] != '\0')
-            conninfo[strlen(conninfo) - 1] = '\0'; /* the closing quote */
-    }
+    while ((next = strstr(last, setting)) != NULL)
+        last = next + sizeof setting - 1;
+    len = last != text ? strcspn(last, "\n") : 0;
+    last[len > 0 ? len - 1 : 0] = '\0'; /* the closing quote */
+    return last;
 }
 
 int pgsql_unready_follow(const struct pgsql_paths *paths, const char *conninfo)

@@ -18,9 +18,9 @@
 /* Whether the server is starting, and its startup process is waiting for more WAL. */
 bool pgsql_unready_is_waiting(const struct pgsql_paths *paths);
 
-/* Reads primary_conninfo from the file, with its quotes still doubled; "" if it is not set. */
-void pgsql_unready_conninfo(const struct pgsql_paths *paths, char *conninfo,
-                            size_t size);
+/* Reads primary_conninfo from the file, with its quotes still doubled; "" if it is not set. Valid
+ * until the next call. */
+const char *pgsql_unready_conninfo(const struct pgsql_paths *paths);
 
 /* Appends primary_conninfo, because nobody can run ALTER SYSTEM, and signals the server. Returns
  * an enum ocf_exit, with a reason. */

@@ -26,9 +26,7 @@ static int tend_before(struct pgsql_session *session)
     if (reloads && !pgsql_session_reload(session))
         return pgsql_session_query_failed(session);
     pgsql_copy_shrink_kept(paths);
-    if (pgsql_account_key_is_new(paths) ||
-        (primary && pgsql_account_password_was_changed(paths, conn)))
-        pgsql_account_apply_key(paths, primary ? conn : NULL);
+    pgsql_account_apply_key(paths, primary ? conn : NULL);
     if (primary)
         return 0;
     /* Its last changes as a primary, before the next one looks for its slots. */

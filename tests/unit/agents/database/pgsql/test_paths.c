@@ -36,21 +36,17 @@ static int remove_directory(void **state)
 
 static void the_last_primary_conninfo_wins(void **state)
 {
-    char conninfo[128];
-
     (void)state;
-    pgsql_unready_conninfo(&paths, conninfo, sizeof conninfo);
-    assert_string_equal(conninfo, "");
+    assert_string_equal(pgsql_unready_conninfo(&paths), "");
     assert_true(smallfile_write(
                     &paths.dir, "postgresql.auto.conf",
                     "primary_conninfo = ''\nport = '1'\n"
                     "primary_conninfo = 'host=''10.0.0.1'' port=1'\n") == 0);
-    pgsql_unready_conninfo(&paths, conninfo, sizeof conninfo);
-    assert_string_equal(conninfo, "host=''10.0.0.1'' port=1");
+    assert_string_equal(pgsql_unready_conninfo(&paths),
+                        "host=''10.0.0.1'' port=1");
     assert_true(smallfile_append(&paths.dir, "postgresql.auto.conf",
                                  "primary_conninfo = ''\n") == 0);
-    pgsql_unready_conninfo(&paths, conninfo, sizeof conninfo);
-    assert_string_equal(conninfo, "");
+    assert_string_equal(pgsql_unready_conninfo(&paths), "");
 }
 
 static void the_socket_directory_comes_from_postmaster_pid(void **state)
