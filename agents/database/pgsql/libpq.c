@@ -234,6 +234,8 @@ bool pgsql_libpq_can_stream(struct pgsql_libpq *conn, const char *slot,
              " TIMELINE %u",
              *slot != '\0' ? "SLOT \"" : "", slot, *slot != '\0' ? "\" " : "",
              lsn >> 32, lsn & UINT32_MAX, timeline);
+    if (conn->error[0] != '\0')
+        return true;
     if (run(conn, command)) {
         while ((got = library.PQgetCopyData(conn->pq, &data, 1)) == 0) {
             if (!await(conn, POLLIN) || library.PQconsumeInput(conn->pq) == 0)

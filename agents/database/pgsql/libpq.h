@@ -25,7 +25,7 @@ void pgsql_libpq_set_deadline(struct pgsql_libpq *conn, uint64_t deadline_ms);
 const char *pgsql_libpq_value(struct pgsql_libpq *conn, const char *command);
 
 /* False if the server rejects START_REPLICATION at that position with that slot ("" for
- * none); true also if it does not answer. After it, call only _error and _close. */
+ * none); true also if it does not answer, or after an earlier error. Then call only _error and _close. */
 bool pgsql_libpq_can_stream(struct pgsql_libpq *conn, const char *slot,
                             uint64_t lsn, unsigned timeline);
 
