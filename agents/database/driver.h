@@ -112,7 +112,8 @@ struct driver_sync {
 };
 
 struct driver {
-    int (*status)(void *context, struct driver_status *status);
+    /* Corrects what has drifted, such as settings and accounts, and reads the status. */
+    int (*monitor)(void *context, struct driver_status *status);
 
     /* Isolates the server. Returns when it has applied all that it has received, and every
      * write in progress has ended. EINPROGRESS: it is isolated but still applying; call
@@ -283,7 +284,7 @@ struct database_kind {
     void (*examine)(const struct database *database,
                     struct inventory *inventory);
 
-    /* After a monitor's `status`: adds the lag of standbys, as far as it is known. Sets no
+    /* After `monitor`: adds the lag of standbys, as far as it is known. Sets no
      * reason. */
     void (*lag)(void *context, bool promoted, struct tally_lags *lags);
 };

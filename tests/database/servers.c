@@ -745,7 +745,7 @@ static bool drain(void *context, const char *node)
            has_all_of(&servers[servers_find(node)], server);
 }
 
-const struct driver servers_table = {.status = look,
+const struct driver servers_table = {.monitor = look,
                                      .drain = drain,
                                      .demote = close_server,
                                      .follow = follow,

@@ -145,12 +145,13 @@ struct provenance_data failover_data_of(const struct driver_status *status)
                                     .unverified = status->unverified};
 }
 
-int failover_get_status(struct failover *failover, struct driver_status *status)
+int failover_monitor_server(struct failover *failover,
+                            struct driver_status *status)
 {
     int rc;
 
     *status = (struct driver_status){.writable = false};
-    rc = failover->driver->status(failover->driver_context, status);
+    rc = failover->driver->monitor(failover->driver_context, status);
     if (rc == 0) {
         failover->position = status->position;
         failover->writable = status->writable;
@@ -196,7 +197,7 @@ enum failover_result failover_release(struct failover *failover)
     struct driver_status status;
     struct record old, record;
     unsigned left;
-    int rc = failover_get_status(failover, &status);
+    int rc = failover_monitor_server(failover, &status);
 
     if (rc != 0 || !status.writable || failover->policy.strict)
         return failover_driver_result(failover, rc);
@@ -264,7 +265,8 @@ enum failover_result failover_report(struct failover *failover, bool ending,
         result = FAILOVER_WAITS;
     } else {
         result = failover_driver_result(
-            failover, rc != 0 ? rc : failover_get_status(failover, &status));
+            failover,
+            rc != 0 ? rc : failover_monitor_server(failover, &status));
     }
     /* Even without a position, the term must end: its server may have restarted. */
     if (result == FAILOVER_FAILED || (result != FAILOVER_DONE && !ending))

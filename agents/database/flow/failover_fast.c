@@ -133,7 +133,7 @@ enum failover_result failover_confirm(struct failover *failover, bool again)
         return FAILOVER_UNKNOWN;
     failover->confirms = true;
     return record_is_primary(&record, failover->self) && !record.ending &&
-                   (again || (failover_get_status(failover, &status) == 0 &&
+                   (again || (failover_monitor_server(failover, &status) == 0 &&
                               status.writable))
                ? failover_monitor_primary(failover)
                : failover_promote(failover);
@@ -350,7 +350,7 @@ static enum failover_result tend_server(struct failover *failover,
         return failover_monitor_primary(failover);
     if (!record.ending && lease->has_role &&
         failover_successor(failover, &record) == FAILOVER_THIS_NODE &&
-        failover_get_status(failover, &status) == 0 && !status.writable) {
+        failover_monitor_server(failover, &status) == 0 && !status.writable) {
         failover->goes_ahead = true;
         return failover_promote_server(failover, &record);
     }

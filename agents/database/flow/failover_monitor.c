@@ -43,7 +43,7 @@ static enum failover_result strengthen_sync(struct failover *failover,
     members_change(&next, wanted, gone, &record->base);
     rc = failover_set_sync(failover, &next);
     if (rc == 0)
-        rc = failover_get_status(failover, &now);
+        rc = failover_monitor_server(failover, &now);
     /* A server may wait for no standby until one has connected. The record must not claim
      * more: even disconnected standbys can confirm the position of an idle primary. */
     if (rc != 0 || now.acks == 0)
@@ -192,7 +192,7 @@ enum failover_result failover_monitor_primary(struct failover *failover)
 {
     struct driver_status status;
     enum failover_result result = failover_driver_result(
-        failover, failover_get_status(failover, &status));
+        failover, failover_monitor_server(failover, &status));
     struct record record;
 
     if (result != FAILOVER_DONE)
@@ -364,8 +364,8 @@ static int check_standby(struct failover *failover,
 
     failover->state = HEALTH_WAITING;
     failover->why[0] = '\0';
-    *result = failover_driver_result(failover,
-                                     failover_get_status(failover, &status));
+    *result = failover_driver_result(
+        failover, failover_monitor_server(failover, &status));
     if (*result != FAILOVER_DONE)
         return 0;
     if (failover_read_record(failover, &record) != 0)

@@ -34,8 +34,8 @@ enum failover_result failover_driver_result(struct failover *failover, int rc);
 enum failover_result failover_wait_for(struct failover *failover,
                                        const struct decision *decision);
 
-int failover_get_status(struct failover *failover,
-                        struct driver_status *status);
+int failover_monitor_server(struct failover *failover,
+                            struct driver_status *status);
 struct provenance_data failover_data_of(const struct driver_status *status);
 
 /* Applies the record's members to the server; during a change, the next members. The next

@@ -510,7 +510,7 @@ static int promote(void *context, uint64_t term)
     return 0;
 }
 
-const struct driver mysql_driver = {.status = upkeep_and_report,
+const struct driver mysql_driver = {.monitor = upkeep_and_report,
                                     .describe = mysql_describe,
                                     .demote = demote,
                                     .unblock = unblock,

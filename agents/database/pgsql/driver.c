@@ -611,7 +611,7 @@ static int promote(void *context, uint64_t term)
     return rc;
 }
 
-const struct driver pgsql_driver = {.status = pgsql_upkeep_and_report,
+const struct driver pgsql_driver = {.monitor = pgsql_upkeep_and_report,
                                     .describe = pgsql_describe,
                                     .demote = demote,
                                     .await_replay = pgsql_receiver_await_replay,

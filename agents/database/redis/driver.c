@@ -243,7 +243,7 @@ static int promote(void *context, uint64_t term)
     return rc != 0 ? rc : redis_observe_server(redis);
 }
 
-const struct driver redis_driver = {.status = upkeep_and_report,
+const struct driver redis_driver = {.monitor = upkeep_and_report,
                                     .describe = redis_describe,
                                     .demote = demote,
                                     .follow = follow,

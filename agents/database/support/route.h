@@ -23,7 +23,7 @@ struct routes {
     enum { ROUTE_UNTRIED = 0, ROUTE_CLOSED, ROUTE_OPEN } chosen[NODES_MAX];
 };
 
-/* For a driver's `status`, of a standby that replicates from `address`. If another address of
+/* For a driver's `monitor`, of a standby that replicates from `address`. If another address of
  * that node is better, sets `stopped`, so that `follow` is called. A later address is better only
  * if `status` has trouble. Otherwise database_address returns `address` from now on. */
 void route_check_source(const struct database *database, const char *address,
