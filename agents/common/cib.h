@@ -14,7 +14,8 @@ enum cib_answer {
 enum cib_answer cib_find(const char *xpath, uint64_t until_ms);
 
 /* Sets the attributes of `xml` in the element that matches, which has the same name and id. */
-void cib_modify(const char *xpath, const char *xml, uint64_t until_ms);
+enum cib_answer cib_modify(const char *xpath, const char *xml,
+                           uint64_t until_ms);
 
 /* Every element that matches. */
 void cib_delete(const char *xpath, uint64_t until_ms);

@@ -3,11 +3,13 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "agents/common/callback.h"
 #include "agents/common/cib.h"
 #include "agents/common/paths.h"
+#include "agents/database/actions/role.h"
 #include "lib/buf.h"
 
 enum { XML_BYTES = 1024 };
@@ -47,7 +49,9 @@ void missed_change_report(const struct ocf *ocf)
     struct buf given = {0}, started = {0};
 
     list_values(ocf, path, &given);
-    if (node != NULL && callback_load(path, &started) &&
+    if (node != NULL && !role_is_held(ocf) &&
+        !node_list_has(getenv("OCF_RESKEY_CRM_meta_notify_stop_uname"), node) &&
+        callback_load(path, &started) &&
         strcmp((char *)given.data, (char *)started.data) != 0) {
         snprintf(xpath, sizeof xpath,
                  "//node_state[@uname='%s']//lrm_rsc_op[@id='%s_last_0']"
@@ -57,7 +61,10 @@ void missed_change_report(const struct ocf *ocf)
                  "<lrm_rsc_op id='%s_last_0' operation='start' "
                  "op-restart-digest='outdated'/>",
                  ocf_instance(ocf));
-        cib_modify(xpath, entry, ocf_part_ms(ocf, 1, 10));
+        if (cib_modify(xpath, entry, ocf_part_ms(ocf, 1, 10)) == CIB_FOUND)
+            ocf_log(ocf, LOG_NOTICE,
+                    "parameters have changed since the start: Pacemaker will "
+                    "restart this server");
     }
     buf_free(&given);
     buf_free(&started);

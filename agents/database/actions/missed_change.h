@@ -11,6 +11,7 @@
  *
  * INVARIANTS (tests/cluster/one-primary)
  *   Only the entry of this node's successful demotion is changed, never that of a promotion.
+ *   Nor is that of a node that serves ahead of Pacemaker, or is about to be stopped anyway.
  *   Without the file, or with the same values, Pacemaker is not called.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_ACTIONS_MISSED_CHANGE_H
