@@ -154,6 +154,8 @@ static int check_existing(const struct database *database,
     return 0;
 }
 
+enum { INVALID_PASSWORD = 1819 };
+
 static bool is_rejected(const struct mysql_conn *conn)
 {
     return mysql_conn_is_refusal(conn) &&
@@ -204,7 +206,8 @@ static bool define(struct mysql_conn *conn, const char *user, const char *host,
         (is_rejected(conn) &&
          mysql_dialect_of(conn)->set_hash(conn, user, host, password)))
         return true;
-    if (is_rejected(conn))
+    if (mysql_conn_errno(conn) == INVALID_PASSWORD ||
+        strstr(mysql_conn_error(conn), "strict-password-validation") != NULL)
         mysql_conn_set_error(conn, "password validation rejects its password: "
                                    "set replication_passwd_file");
     return false;

@@ -17,6 +17,7 @@
 #include "agents/database/mysql/former_replica.h"
 #include "agents/database/mysql/lockout.h"
 #include "agents/database/mysql/myisam.h"
+#include "agents/database/mysql/overrides.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/position.h"
@@ -504,6 +505,7 @@ static int promote(void *context, uint64_t term)
         return 1;
     mysql_tail_note(session->ocf, session->conn);
     if (!mysql_sync_enable(session->conn, session->dialect->standby, false) ||
+        !mysql_overrides_distrust(session->ocf, session->conn) ||
         !mysql_read_only_clear(session->database, session->conn, term))
         return mysql_session_fail(session, "cannot make the server read-write");
     drop_copy(session);

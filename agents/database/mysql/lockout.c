@@ -13,6 +13,7 @@
 #include "agents/database/mysql/hosts.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/sync.h"
+#include "agents/database/rules/node_list.h"
 #include "agents/database/support/budget.h"
 
 enum { WHICH_BYTES = 1024, LIST_BYTES = RECORD_NODES * 2 * MYSQL_HOSTS_BYTES };
@@ -198,8 +199,7 @@ int mysql_lockout_admit(const struct database *database,
         const char *host = mysql_conn_quote(conn, address);
 
         /* A new node may have the address of one that was removed. */
-        if (mysql_conn_count(conn, "SELECT FIND_IN_SET(%s, %s)", host,
-                             mysql_conn_quote(conn, found.admitted)) > 0)
+        if (node_list_has(found.admitted, address))
             continue;
         append(locked, address);
         if (mysql_conn_count(conn,

@@ -61,13 +61,15 @@ static bool read_password(const struct ocf *ocf, char password[PASSWORD_BYTES])
     return sscanf(text + strlen(OPTIONS_HEAD), "%40s", password) == 1;
 }
 
-/* Stores a new password, and adds the statements that create the account, one on each line. */
-static bool add_account(const struct ocf *ocf, bool hashed, struct buf *sql)
+/* Adds the statements that create the account, one on each line. `renew`: with a new password. */
+static bool add_account(const struct ocf *ocf, bool renew, bool hashed,
+                        struct buf *sql)
 {
     static const char *const hosts[] = {"localhost", "127.0.0.1", "::1"};
     char password[PASSWORD_BYTES];
 
-    if (new_password(ocf, password) != 0)
+    if ((renew || !read_password(ocf, password)) &&
+        new_password(ocf, password) != 0)
         return false;
     for (size_t i = 0; i < sizeof hosts / sizeof hosts[0]; i++) {
         buf_printf(sql, "DROP USER IF EXISTS " ACCOUNT ";\n", hosts[i]);
@@ -192,7 +194,7 @@ int mysql_login_prepare(const struct ocf *ocf)
     else /* password_reuse_check rejects all passwords while transactions are read-only. */
         buf_printf(&sql, "SET @strict=@@strict_password_validation;\n"
                          "SET GLOBAL strict_password_validation=0;\n");
-    ok = add_account(ocf, !mysql, &sql);
+    ok = add_account(ocf, true, !mysql, &sql);
     if (mysql)
         buf_printf(&sql, "SET GLOBAL super_read_only=1;\n%s", CLONE_PACKET);
     else
@@ -283,15 +285,25 @@ static struct mysql_conn *begin_session(struct mysql_conn *conn,
     return NULL;
 }
 
+/* The server may still have the stored password. So that is replaced only if the account was
+ * dropped, and a password policy refuses to create it again. */
 static void restore_account(const struct ocf *ocf, struct mysql_conn *conn)
 {
-    struct buf sql = {0};
-    bool ok = mysql_dialect_exec(conn, mysql_dialect_of(conn)->unlock) &&
-              add_account(ocf, false, &sql);
+    bool again = mysql_dialect_exec(conn, mysql_dialect_of(conn)->unlock);
+    bool ok = false;
 
-    for (char *rest = buf_text(&sql); ok && *rest != '\0';)
-        ok = mysql_conn_exec(conn, "%s", strsep(&rest, "\n"));
-    buf_free(&sql);
+    for (bool renew = false; again; renew = true) {
+        struct buf sql = {0};
+        const char *last = "";
+
+        ok = add_account(ocf, renew, false, &sql);
+        for (char *rest = buf_text(&sql); ok && *rest != '\0';) {
+            last = strsep(&rest, "\n");
+            ok = mysql_conn_exec(conn, "%s", last);
+        }
+        again = !ok && !renew && strstr(last, "CREATE") == last;
+        buf_free(&sql);
+    }
     if (!ok)
         ocf_log(ocf, LOG_WARNING, "cannot create the account %s: %s",
                 MYSQL_LOGIN_USER, mysql_conn_error(conn));

@@ -7,6 +7,7 @@
 #include <strings.h>
 #include <syslog.h>
 
+#include "agents/database/mysql/config.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/persisted.h"
@@ -195,13 +196,17 @@ void mysql_overrides_restore(const struct database *database,
 void mysql_overrides_trust(const struct ocf *ocf, struct mysql_conn *conn,
                            bool writable)
 {
+    const struct mysql_config *config;
     char value[MYSQL_PATH_BYTES];
 
     if (!writable && mysql_conn_count(conn, "SELECT NOT @@" TRUST) == 1 &&
         mysql_paths_write(ocf, MYSQL_IN_RUN, TRUST, "") == 0)
         mysql_conn_exec(conn, "SET GLOBAL " TRUST "=1");
+    if (!writable || !mysql_paths_has(ocf, MYSQL_IN_RUN, TRUST))
+        return;
     /* The administrator may have configured or persisted it meanwhile. */
-    if (writable && mysql_paths_has(ocf, MYSQL_IN_RUN, TRUST) &&
+    config = mysql_config_read(ocf, MYSQL_CONFIG_ASK_MS);
+    if (config->answered && config->error[0] == '\0' &&
         mysql_conn_exec(
             conn,
             "SET GLOBAL " TRUST
@@ -211,4 +216,10 @@ void mysql_overrides_trust(const struct ocf *ocf, struct mysql_conn *conn,
             mysql_conn_quote(
                 conn, mysql_paths_option(ocf, TRUST, value) ? value : "0")))
         mysql_paths_remove(ocf, MYSQL_IN_RUN, TRUST);
+}
+
+bool mysql_overrides_distrust(const struct ocf *ocf, struct mysql_conn *conn)
+{
+    return !mysql_paths_has(ocf, MYSQL_IN_RUN, TRUST) ||
+           mysql_conn_exec(conn, "SET GLOBAL " TRUST "=0");
 }

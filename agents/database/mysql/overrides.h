@@ -31,4 +31,7 @@ void mysql_overrides_restore(const struct database *database,
 void mysql_overrides_trust(const struct ocf *ocf, struct mysql_conn *conn,
                            bool writable);
 
+/* Before a promotion: undoes that, without taking the time to read the configuration. */
+bool mysql_overrides_distrust(const struct ocf *ocf, struct mysql_conn *conn);
+
 #endif
