@@ -47,12 +47,21 @@ void missed_change_report(const struct ocf *ocf)
     const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
     char path[PATH_MAX], xpath[XML_BYTES], entry[XML_BYTES];
     struct buf given = {0}, started = {0};
+    bool differs;
 
     list_values(ocf, path, &given);
-    if (node != NULL && !role_is_held(ocf) &&
+    differs =
+        node != NULL &&
         !node_list_has(getenv("OCF_RESKEY_CRM_meta_notify_stop_uname"), node) &&
         callback_load(path, &started) &&
-        strcmp((char *)given.data, (char *)started.data) != 0) {
+        strcmp((char *)given.data, (char *)started.data) != 0;
+    if (differs && role_is_held(ocf)) {
+        if (ocf_meta("interval", 0) == 0)
+            ocf_log(ocf, LOG_WARNING,
+                    "parameters have changed since the start: type hotwarm "
+                    "restart %s",
+                    ocf_instance(ocf));
+    } else if (differs) {
         snprintf(xpath, sizeof xpath,
                  "//node_state[@uname='%s']//lrm_rsc_op[@id='%s_last_0']"
                  "[@operation='demote'][@op-status=0][@rc-code=0]",

@@ -154,8 +154,6 @@ static int check_existing(const struct database *database,
     return 0;
 }
 
-enum { INVALID_PASSWORD = 1819 };
-
 static bool is_rejected(const struct mysql_conn *conn)
 {
     return mysql_conn_is_refusal(conn) &&
@@ -201,16 +199,10 @@ static bool define(struct mysql_conn *conn, const char *user, const char *host,
 
     if (!mysql_account_add(conn, user, host, quoted, OPTIONS))
         return false;
-    if (mysql_conn_exec(conn, "ALTER USER %s@%s IDENTIFIED BY %s " OPTIONS,
-                        user, host, quoted) ||
-        (is_rejected(conn) &&
-         mysql_dialect_of(conn)->set_hash(conn, user, host, password)))
-        return true;
-    if (mysql_conn_errno(conn) == INVALID_PASSWORD ||
-        strstr(mysql_conn_error(conn), "strict-password-validation") != NULL)
-        mysql_conn_set_error(conn, "password validation rejects its password: "
-                                   "set replication_passwd_file");
-    return false;
+    return mysql_conn_exec(conn, "ALTER USER %s@%s IDENTIFIED BY %s " OPTIONS,
+                           user, host, quoted) ||
+           (is_rejected(conn) &&
+            mysql_dialect_of(conn)->set_hash(conn, user, host, password));
 }
 
 /* Defines the account for each node's addresses, with the wildcard _ for the first separator: the

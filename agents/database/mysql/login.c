@@ -301,7 +301,9 @@ static void restore_account(const struct ocf *ocf, struct mysql_conn *conn)
             last = strsep(&rest, "\n");
             ok = mysql_conn_exec(conn, "%s", last);
         }
-        again = !ok && !renew && strstr(last, "CREATE") == last;
+        again = !ok && !renew && strstr(last, "CREATE") == last &&
+                mysql_conn_is_refusal(conn) &&
+                mysql_conn_errno(conn) != MYSQL_LOCK_TIMEOUT;
         buf_free(&sql);
     }
     if (!ok)

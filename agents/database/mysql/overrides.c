@@ -15,7 +15,6 @@
 #include "lib/buf.h"
 
 /* Also a file in the run directory, while the agent has turned it on. */
-#define TRUST "log_bin_trust_function_creators"
 
 enum { PERSISTED_BYTES = 1024 * 1024, ID_BYTES = 16 };
 
@@ -199,27 +198,28 @@ void mysql_overrides_trust(const struct ocf *ocf, struct mysql_conn *conn,
     const struct mysql_config *config;
     char value[MYSQL_PATH_BYTES];
 
-    if (!writable && mysql_conn_count(conn, "SELECT NOT @@" TRUST) == 1 &&
-        mysql_paths_write(ocf, MYSQL_IN_RUN, TRUST, "") == 0)
-        mysql_conn_exec(conn, "SET GLOBAL " TRUST "=1");
-    if (!writable || !mysql_paths_has(ocf, MYSQL_IN_RUN, TRUST))
+    if (!writable && mysql_conn_count(conn, "SELECT NOT @@" MYSQL_TRUST) == 1 &&
+        mysql_paths_write(ocf, MYSQL_IN_RUN, MYSQL_TRUST, "") == 0)
+        mysql_conn_exec(conn, "SET GLOBAL " MYSQL_TRUST "=1");
+    if (!writable || !mysql_paths_has(ocf, MYSQL_IN_RUN, MYSQL_TRUST))
         return;
     /* The administrator may have configured or persisted it meanwhile. */
     config = mysql_config_read(ocf, MYSQL_CONFIG_ASK_MS);
     if (config->answered && config->error[0] == '\0' &&
         mysql_conn_exec(
             conn,
-            "SET GLOBAL " TRUST
+            "SET GLOBAL " MYSQL_TRUST
             "=COALESCE(/*!80000 (SELECT variable_value='ON' "
             "FROM performance_schema.persisted_variables WHERE "
-            "variable_name='" TRUST "'), */ %s IN ('','1','ON','TRUE'))",
-            mysql_conn_quote(
-                conn, mysql_paths_option(ocf, TRUST, value) ? value : "0")))
-        mysql_paths_remove(ocf, MYSQL_IN_RUN, TRUST);
+            "variable_name='" MYSQL_TRUST "'), */ %s IN ('','1','ON','TRUE'))",
+            mysql_conn_quote(conn, mysql_paths_option(ocf, MYSQL_TRUST, value)
+                                       ? value
+                                       : "0")))
+        mysql_paths_remove(ocf, MYSQL_IN_RUN, MYSQL_TRUST);
 }
 
 bool mysql_overrides_distrust(const struct ocf *ocf, struct mysql_conn *conn)
 {
-    return !mysql_paths_has(ocf, MYSQL_IN_RUN, TRUST) ||
-           mysql_conn_exec(conn, "SET GLOBAL " TRUST "=0");
+    return !mysql_paths_has(ocf, MYSQL_IN_RUN, MYSQL_TRUST) ||
+           mysql_conn_exec(conn, "SET GLOBAL " MYSQL_TRUST "=0");
 }

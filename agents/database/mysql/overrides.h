@@ -15,6 +15,8 @@
 #include "agents/database/driver.h"
 #include "agents/database/mysql/conn.h"
 
+#define MYSQL_TRUST "log_bin_trust_function_creators"
+
 void mysql_overrides_add(const struct database *database, bool mysql,
                          struct argv *argv);
 

@@ -62,7 +62,7 @@
  *   logged           upkeep          a MariaDB primary's last position; until the next promotion
  *   refusal          upkeep          the error that has ended replication; until that works again
  *   copy.key         copy            the key of the last copy that this node sent
- *   log_bin_trust_function_creators  overrides  the agent has turned it on; until it is writable
+ *   log_bin_trust_function_creators  overrides  the agent has turned it on; until a promotion or start
  *
  *   In the server, it has accounts (account.h, login.h, lockout.h), marks in GTIDs (gtid_set.h),
  *   and the tables mysql.hotwarm_events (events.h) and mysql.hotwarm_id_* (backup.h).

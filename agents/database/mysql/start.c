@@ -252,6 +252,7 @@ int mysql_start_launch(const struct ocf *ocf)
     return mysql_login_prepare(ocf) == 0 &&
                    mysql_overrides_unpersist(ocf) == 0 &&
                    mysql_error_log_mark(ocf) == 0 &&
+                   mysql_paths_remove(ocf, MYSQL_IN_RUN, MYSQL_TRUST) == 0 &&
                    mysql_paths_remove(ocf, MYSQL_IN_RUN, MYSQL_EVENTS_PAUSED) ==
                        0 &&
                    mysql_paths_write(ocf, MYSQL_IN_RUN, STARTING, "") == 0
