@@ -34,7 +34,7 @@ void mysql_config_add_file(const struct ocf *ocf, struct argv *argv)
         argv_add(argv, "--defaults-file=%s", ocf_text(ocf, MYSQL_CONFIG));
 }
 
-/* Runs the command, and frees it. Returns 0 with its output, or errno with `error`. */
+/* Runs the command, and frees it. Returns 0 with its output, or errno. `error` has its complaint. */
 static int capture(const struct ocf *ocf, struct argv *argv, int wait_ms,
                    struct textfile *output, char error[LAUNCH_LINE_MAX])
 {
@@ -61,6 +61,7 @@ static int capture(const struct ocf *ocf, struct argv *argv, int wait_ms,
                  launch.len > 0 ? launch.line : "the program failed");
         rc = EINVAL;
     } else {
+        snprintf(error, LAUNCH_LINE_MAX, "%s", launch.line);
         rc = textfile_read(fd, OUTPUT_BYTES, output, error, LAUNCH_LINE_MAX);
     }
 out:
@@ -100,8 +101,12 @@ const struct mysql_config *mysql_config_read(const struct ocf *ocf, int wait_ms)
     argv_add(&argv, "--print-defaults");
     rc = capture(ocf, &argv, wait_ms, &output, config.error);
     config.answered = rc != ETIMEDOUT;
-    if (rc == 0)
+    if (rc == 0) {
+        config.partial = strstr(config.error, "error: ") != NULL ||
+                         strstr(config.error, "[ERROR]") != NULL;
+        config.error[0] = '\0';
         split(output.text, &config.options);
+    }
     textfile_free(&output);
     return &config;
 }

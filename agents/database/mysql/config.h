@@ -16,8 +16,10 @@
 enum { MYSQL_CONFIG_ASK_MS = 15000, MYSQL_CONFIG_NAME_BYTES = 512 };
 
 struct mysql_config {
-    struct argv options;         /* NAME or NAME=VALUE, as written, in order */
-    bool answered;               /* in time */
+    struct argv options; /* NAME or NAME=VALUE, as written, in order */
+    bool answered;       /* in time */
+    bool
+        partial; /* the server skips the rest of an included file with an error */
     char error[LAUNCH_LINE_MAX]; /* "": the files are valid */
 };
 

@@ -86,7 +86,7 @@ static void add_files(const struct ocf *ocf, struct settings *settings)
 
     if (!config->answered)
         return;
-    if (config->error[0] != '\0') {
+    if (config->error[0] != '\0' || config->partial) {
         settings_add_invalid(settings, "the option files");
         return;
     }
