@@ -237,6 +237,25 @@ static void check_address(const struct subject *at)
     }
 }
 
+/* Pacemaker adds a dependent's stickiness to the promotion score of its node. */
+static void check_influence(const struct subject *at)
+{
+    bool critical =
+        cluster_is_true(cluster_meta(at->resource, "critical"), true);
+
+    TREE_EACH (colocation, at->cluster, "colocations") {
+        const json_t *with = cluster_resource(
+            at->cluster, tree_get_text(colocation, "with-rsc"));
+
+        if (with != NULL && cluster_is_database(with) &&
+            cluster_names(colocation, "rsc", at->resource) &&
+            tree_is(colocation, "with-rsc-role", "Unpromoted") &&
+            cluster_is_true(tree_get_text(colocation, "influence"), critical))
+            findings_add(at->result, DOCTOR_READER_INFLUENCE, at->name,
+                         tree_get_text(with, "name"), at->name);
+    }
+}
+
 void doctor_resource(json_t *result, const json_t *cluster,
                      const json_t *resource)
 {
@@ -247,6 +266,7 @@ void doctor_resource(json_t *result, const json_t *cluster,
     check_meta(&at);
     check_monitors(&at);
     check_stale(&at);
+    check_influence(&at);
     if (tree_is(resource, "agent", "replica"))
         check_voters(&at);
     else if (tree_is(resource, "agent", "vip"))

@@ -420,6 +420,30 @@ static void sbd_and_quorum_devices_are_understood(void **state)
     fencing_gives(SBD, DEVICE("fence_sbd"), device, "");
 }
 
+static void reader_gives(const char *constraint, const char *wanted)
+{
+    json_t *cluster = cluster_of(
+        CLONE("x", "pgsql", OF_G, "") PLAIN("r", "vip", ""), constraint);
+    json_t *result = json_object();
+
+    doctor_resource(result, cluster, cluster_resource(cluster, "r"));
+    found(result, wanted);
+    json_decref(cluster);
+}
+
+#define READER "<rsc_colocation rsc='r' with-rsc='x-clone' score='1000' "
+
+static void an_address_that_draws_the_primary_is_found(void **state)
+{
+    (void)state;
+    reader_gives(READER "with-rsc-role='Unpromoted'/>",
+                 "reader-influence: pcs resource meta r critical=false;");
+    reader_gives(READER "with-rsc-role='Slave'/>",
+                 "reader-influence: pcs resource meta r critical=false;");
+    reader_gives(READER "with-rsc-role='Unpromoted' influence='false'/>", "");
+    reader_gives(READER "/>", "");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -429,6 +453,7 @@ int main(void)
         cmocka_unit_test(recipes_that_were_not_followed_are_found),
         cmocka_unit_test(a_database_needs_a_voter_on_each_node),
         cmocka_unit_test(what_defeats_a_fast_failover_is_found),
+        cmocka_unit_test(an_address_that_draws_the_primary_is_found),
         cmocka_unit_test(wrong_followers_are_found),
         cmocka_unit_test(sbd_and_quorum_devices_are_understood),
         cmocka_unit_test(what_a_replica_reports_is_judged),
