@@ -463,22 +463,30 @@ void pgsql_slot_copies_keep_wal(struct pgsql_session *session, const char *node)
 
 /* --- a promotion --- */
 
+/* Of the slot s. The server's worker drops a synchronized slot that is invalid, or left from this
+ * node's time as a primary. If a promotion comes first, a copy replaces it. */
+#define SYNCED "to_jsonb(s) @> '{\"synced\": true}'"
+#define SYNCED_AND_USABLE                                                      \
+    "to_jsonb(s) @> '{\"synced\": true, \"failover\": true, "                  \
+    "\"invalidation_reason\": null}'"
+
 /* What to ask the old primary. It leaves out this standby's own slot, which nobody would use,
  * and what the server has synchronized. A logical slot that is ahead of its namesake here is
  * "newer". */
 static bool query_wanted(struct pgsql_conn *conn)
 {
     return pgsql_conn_query(
-        conn, "SELECT format('CASE WHEN confirmed_flush_lsn > (%%L::jsonb ->> "
-              "slot_name::text)::pg_lsn THEN ''newer'' ELSE slot_type END', "
-              "(SELECT coalesce(jsonb_object_agg(slot_name, coalesce("
-              "confirmed_flush_lsn, '0/0')), '{}') FROM pg_replication_slots "
-              "WHERE slot_type = 'logical')) AS kind, format('slot_name <> ALL "
-              "(%%L)', array_agg(slot_name::text) || "
-              "current_setting('primary_slot_name')) AS wanted FROM "
-              "pg_replication_slots s WHERE NOT temporary AND wal_status <> "
-              "'lost' AND to_jsonb(s) @> '{\"synced\": true, "
-              "\"invalidation_reason\": null}'");
+        conn,
+        "SELECT format('CASE WHEN confirmed_flush_lsn > (%%L::jsonb ->> "
+        "slot_name::text)::pg_lsn THEN ''newer'' ELSE slot_type END', "
+        "(SELECT coalesce(jsonb_object_agg(slot_name, coalesce("
+        "CASE WHEN NOT " SYNCED " THEN "
+        "confirmed_flush_lsn END, '0/0')), '{}') FROM pg_replication_slots s "
+        "WHERE slot_type = 'logical')) AS kind, format('slot_name <> ALL "
+        "(%%L)', array_agg(slot_name::text) || "
+        "current_setting('primary_slot_name')) AS wanted FROM "
+        "pg_replication_slots s WHERE NOT temporary AND wal_status <> "
+        "'lost' AND " SYNCED_AND_USABLE);
 }
 
 int pgsql_slot_copies_fetch(struct pgsql_session *session, const char *node)
@@ -539,7 +547,9 @@ static bool prepare_gap(const struct pgsql_session *session)
 /* Adds to STORED_LINES the slots that this standby should get, with `why` it cannot. Takes its
  * timeline, STORED_BYTES, and a reason that applies to all or "". */
 #define WANTED                                                                 \
-    ", wanted AS (SELECT stored.*, CASE WHEN slot_name IS NOT NULL THEN "      \
+    ", wanted AS (SELECT stored.*, CASE WHEN " SYNCED " THEN "                 \
+    "regexp_replace(line, '^logical', 'newer') ELSE line END AS entry, "       \
+    "CASE WHEN slot_name IS NOT NULL AND NOT " SYNCED " THEN "                 \
     "'this node has a slot of that name' WHEN kind = 'lost' THEN 'the "        \
     "primary could not copy it' WHEN NOT EXISTS (SELECT FROM stored WHERE "    \
     "line = 'timeline %08X') THEN 'its copy is from another timeline' "        \
@@ -548,8 +558,8 @@ static bool prepare_gap(const struct pgsql_session *session)
     "%d THEN 'its copy is too large' ELSE nullif('%s', '') END AS "            \
     "why FROM stored LEFT JOIN pg_replication_slots s ON slot_name = name "    \
     "AND NOT temporary WHERE kind IN ('logical', 'physical', 'lost') AND "     \
-    "name <> current_setting('primary_slot_name') AND (to_jsonb(s) @> "        \
-    "'{\"synced\": true, \"invalidation_reason\": null}') IS NOT TRUE) "
+    "name <> current_setting('primary_slot_name') AND (" SYNCED_AND_USABLE     \
+    ") IS NOT TRUE) "
 
 static int extract(struct pgsql_session *session, const char *refusal)
 {
@@ -565,7 +575,7 @@ static int extract(struct pgsql_session *session, const char *refusal)
             "SELECT string_agg(name || ' (' || why || ')', ' ') AS lost, "
             "string_agg(name, ' ') FILTER (WHERE why IS NULL) AS names, "
             "string_agg(name, ' ') FILTER (WHERE why IS NULL AND kind = "
-            "'logical') AS logical, string_agg(line || chr(10), '') FILTER "
+            "'logical') AS logical, string_agg(entry || chr(10), '') FILTER "
             "(WHERE why IS NULL) || (SELECT coalesce(string_agg(line || "
             "chr(10), ''), '') FROM stored WHERE kind IN ('mapping', "
             "'snapshot') AND EXISTS (SELECT FROM wanted WHERE why IS NULL AND "
