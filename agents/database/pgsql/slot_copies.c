@@ -464,11 +464,13 @@ void pgsql_slot_copies_keep_wal(struct pgsql_session *session, const char *node)
 /* --- a promotion --- */
 
 /* Of the slot s. The server's worker drops a synchronized slot that is invalid, or left from this
- * node's time as a primary. If a promotion comes first, a copy replaces it. */
+ * node's time as a primary. If it does not run, or a promotion comes first, a copy replaces it. */
 #define SYNCED "to_jsonb(s) @> '{\"synced\": true}'"
 #define SYNCED_AND_USABLE                                                      \
     "to_jsonb(s) @> '{\"synced\": true, \"failover\": true, "                  \
-    "\"invalidation_reason\": null}'"
+    "\"invalidation_reason\": null}' AND "                                     \
+    "current_setting('sync_replication_slots', true) = 'on' AND "              \
+    "current_setting('hot_standby_feedback') = 'on'"
 
 /* What to ask the old primary. It leaves out this standby's own slot, which nobody would use,
  * and what the server has synchronized. A logical slot that is ahead of its namesake here is
