@@ -115,7 +115,7 @@ static void take(struct launch *launch, const char *bytes, size_t len)
 {
     for (size_t i = 0; i < len; i++) {
         if (launch->fresh && launch->word != NULL &&
-            strstr(launch->line, launch->word) != NULL)
+            strcasestr(launch->line, launch->word) != NULL)
             return;
         if (bytes[i] == '\n') {
             launch->fresh = true;

@@ -14,8 +14,6 @@
 #include "agents/database/mysql/position.h"
 #include "lib/buf.h"
 
-/* Also a file in the run directory, while the agent has turned it on. */
-
 enum { PERSISTED_BYTES = 1024 * 1024, ID_BYTES = 16 };
 
 enum flag {

@@ -15,6 +15,7 @@
 #include "agents/database/driver.h"
 #include "agents/database/mysql/conn.h"
 
+/* Also a file in the run directory, while the agent has turned it on. */
 #define MYSQL_TRUST "log_bin_trust_function_creators"
 
 void mysql_overrides_add(const struct database *database, bool mysql,

@@ -153,6 +153,11 @@ int mysql_paths_choose_datadir(const struct ocf *ocf,
     if (contains(ocf, path, MYSQL_JOINED))
         return OCF_SUCCESS;
     if (!ocf_given(ocf, MYSQL_DATADIR)) {
+        if (mysql_config_read(ocf, MYSQL_CONFIG_ASK_MS)->partial)
+            return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                            "an error in an option file may hide datadir: type "
+                            "%.50s --print-defaults",
+                            mysql_config_binary(ocf));
         /* Earlier versions of the agent used the default, regardless of the configuration. */
         if (!contains(ocf, DEFAULT_DATADIR, MYSQL_JOINED))
             return OCF_SUCCESS;
