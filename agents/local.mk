@@ -92,7 +92,6 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/actions/halt.c agents/database/actions/halt.h \
 	agents/database/kinds.def \
 	agents/database/actions/leaving.c agents/database/actions/leaving.h \
-	agents/database/actions/missed_change.c agents/database/actions/missed_change.h \
 	agents/database/rules/members.c agents/database/rules/members.h \
 	agents/database/param.def agents/database/param.h \
 	agents/database/flow/placement.c agents/database/flow/placement.h \

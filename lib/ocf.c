@@ -50,11 +50,6 @@ enum {
     WORD_MIN_BYTES = 30   /* shorter words of a reason stay whole */
 };
 
-const struct ocf_agent *ocf_agent_of(const struct ocf *ocf)
-{
-    return ocf->agent;
-}
-
 const char *ocf_agent_name(const struct ocf *ocf)
 {
     return ocf->agent->name;

@@ -184,8 +184,6 @@ uint64_t ocf_deadline_ms(const struct ocf *ocf);
  * over. */
 uint64_t ocf_part_ms(const struct ocf *ocf, unsigned num, unsigned den);
 
-const struct ocf_agent *ocf_agent_of(const struct ocf *ocf);
-
 /* As "pgsql", and as "monitor". */
 const char *ocf_agent_name(const struct ocf *ocf);
 const char *ocf_action_name(const struct ocf *ocf);

@@ -32,14 +32,6 @@ enum cib_answer cib_find(const char *xpath, uint64_t until_ms)
                until_ms);
 }
 
-enum cib_answer cib_modify(const char *xpath, const char *xml,
-                           uint64_t until_ms)
-{
-    return run((const char *const[]){"/usr/bin/env", "cibadmin", "--modify",
-                                     "--xpath", xpath, "--xml-text", xml, NULL},
-               until_ms);
-}
-
 void cib_delete(const char *xpath, uint64_t until_ms)
 {
     run((const char *const[]){"/usr/bin/env", "cibadmin", "--delete-all",

@@ -1,4 +1,4 @@
-/* cib: finds, changes and deletes elements of Pacemaker's configuration and status. */
+/* cib: finds and deletes elements of Pacemaker's configuration and status. */
 #ifndef HOTWARM_AGENTS_COMMON_CIB_H
 #define HOTWARM_AGENTS_COMMON_CIB_H
 
@@ -12,10 +12,6 @@ enum cib_answer {
 };
 
 enum cib_answer cib_find(const char *xpath, uint64_t until_ms);
-
-/* Sets the attributes of `xml` in the element that matches, which has the same name and id. */
-enum cib_answer cib_modify(const char *xpath, const char *xml,
-                           uint64_t until_ms);
 
 /* Every element that matches. */
 void cib_delete(const char *xpath, uint64_t until_ms);

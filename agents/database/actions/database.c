@@ -13,7 +13,6 @@
 #include "agents/database/actions/demotion.h"
 #include "agents/database/actions/halt.h"
 #include "agents/database/actions/leaving.h"
-#include "agents/database/actions/missed_change.h"
 #include "agents/database/actions/pooler.h"
 #include "agents/database/actions/probe.h"
 #include "agents/database/actions/role.h"
@@ -240,7 +239,6 @@ static int start(struct ocf *ocf)
         failover_report_restore(&action.failover) != FAILOVER_DONE)
         ocf_log(ocf, LOG_WARNING, "%s", action.store.why);
     if (code == OCF_SUCCESS) {
-        missed_change_note(ocf, true);
         events_note_start(&action);
         result = failover_demote(&action.failover, false);
         result = result == FAILOVER_DONE
@@ -271,7 +269,6 @@ static int stop(struct ocf *ocf)
     struct action action;
 
     forget_lag(ocf);
-    missed_change_note(ocf, false);
     program_look_briefly(ocf, &program);
     action_begin(&action, ocf);
     action.database.purpose = DATABASE_TO_STOP;
@@ -626,7 +623,6 @@ static int run_notify(struct ocf *ocf)
     char node[NODES_NAME_BYTES];
     bool promotes_another;
 
-    missed_change_report(ocf);
     demotion_find_successor(node);
     promotes_another = is_notice("pre", "promote") && self != NULL &&
                        *node != '\0' && strcmp(node, self) != 0;
@@ -666,7 +662,6 @@ static int run_monitor(struct ocf *ocf)
     struct program_seen program;
     int code;
 
-    missed_change_report(ocf);
     if (!turn_await(ocf, TURN_ROUTINE)) {
         program_look(ocf, &program);
         if (program.state == PROGRAM_IDLE ||

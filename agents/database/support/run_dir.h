@@ -23,7 +23,7 @@
  *
  * NOT HERE
  *   A driver's files: its paths.h. Those of any agent: program.h, accepted.h, first_monitor.h and
- *   probe_history.h. The parameters of the start: missed_change.h. Keys in the replica group: keys.h.
+ *   probe_history.h. Keys in the replica group: keys.h.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_SUPPORT_RUN_DIR_H
 #define HOTWARM_AGENTS_DATABASE_SUPPORT_RUN_DIR_H
