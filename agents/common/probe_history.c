@@ -13,8 +13,14 @@
 
 enum { DELETE_MS = 1500 }; /* an action keeps 2 s of its time-out in reserve */
 
+#define RESTORING_FEATURE_SET "3.18"
+
 void probe_history_delete(void)
 {
+    const char *features = getenv("OCF_RESKEY_crm_feature_set");
+
+    if (features != NULL && strverscmp(features, RESTORING_FEATURE_SET) >= 0)
+        return;
     cib_delete("/cib/status//lrm_resource[@provider='hotwarm']/lrm_rsc_op"
                "[@id=concat(../@id, '_last_failure_0')][@operation='monitor']"
                "[@interval=0][@op-status=0][@rc-code=0 or @rc-code=8]"

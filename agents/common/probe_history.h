@@ -17,7 +17,8 @@
 /* After each action, with its exit code. */
 void probe_history_note(const char *action, int code);
 
-/* Pacemaker writes the entries again when it elects a DC. Deleting one aborts the transition. */
+/* Pacemaker writes the entries again when it elects a DC. Deleting one aborts the transition.
+ * Does nothing after Pacemaker 2.1.6, where a deletion causes such an election. */
 void probe_history_delete(void);
 
 #endif
