@@ -17,6 +17,9 @@ enum { WAIT_MS = 10000, PAUSE_MS = 50, XPATH_BYTES = 2048, NAME_BYTES = 256 };
     "(@operation='promote' and @op-status=0)]"                                 \
     "[not(@call-id < ../lrm_rsc_op[@operation='start']/@call-id)])"
 
+/* This entry takes the place of the start's, so that an old monitor seems to count again. */
+#define PROMOTING "lrm_rsc_op[@operation='promote'][@op-status=-1]"
+
 #define REPLICA                                                                \
     "//primitive[@type='replica'][.//"                                         \
     "nvpair[@name='replica_group'][@value='%2$s']]"
@@ -109,7 +112,7 @@ bool forgotten_role_await_replica(const struct ocf *ocf, const char *group)
         return true;
     snprintf(xpath, sizeof xpath,
              "//node_state[@uname='%1$s'][" REPLICA "][not(.//lrm_resource"
-             "[@id=" REPLICA "/@id][not(" NOT_PROMOTED ")])]",
+             "[@id=" REPLICA "/@id][not(" NOT_PROMOTED " or " PROMOTING ")])]",
              own_node(), group);
     return await_change(ocf, xpath, CIB_FOUND) == CIB_MISSING;
 }
