@@ -18,7 +18,7 @@
 void probe_history_note(const char *action, int code);
 
 /* Pacemaker writes the entries again when it elects a DC. Deleting one aborts the transition.
- * Does nothing after Pacemaker 2.1.6, where a deletion causes such an election. */
+ * Does nothing from feature set 3.18 on: in Pacemaker 3.0, a deletion causes such an election. */
 void probe_history_delete(void);
 
 #endif

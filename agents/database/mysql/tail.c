@@ -41,8 +41,8 @@ static const char NO_INDEX[] = "cannot read the index of the binary log";
  *   InnoDB's temporary tablespace; the index of the binary log; and that tablespace.
  *
  *   Crash recovery commits prepared writes, and leaves no trace of that until it has ended.
- *   Before it does, InnoDB creates its temporary tablespace anew. So the birth time shows
- *   whether any server, even one that was started by hand and killed, has come that far.
+ *   InnoDB recreates its temporary tablespace before those commits. So a changed birth time means
+ *   that a server may have made them, even one that was started by hand and killed.
  *
  *   The note is wrong if the administrator has just turned semi-synchronous replication off,
  *   or has accepted a loss. InnoDB stores the GTID with each ordinary commit, so the server
