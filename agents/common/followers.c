@@ -6,10 +6,13 @@
 #include <fcntl.h>
 #include <ifaddrs.h>
 #include <limits.h>
+#include <net/if.h>
 #include <poll.h>
+#include <sched.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/inotify.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -60,6 +63,91 @@ void followers_leave(const struct ocf *ocf, const char *database)
 
     unlink(path_of(database, "followers", ocf_instance(ocf), path));
     unlink(path_of(database, "addresses", ocf_instance(ocf), path));
+    unlink(path_of(database, "links", ocf_instance(ocf), path));
+}
+
+/* Not by netlink, which waits for whoever changes an interface. */
+static const char *link_fault(const char *nic)
+{
+    struct ifreq request = {0};
+    int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0), code;
+
+    if (fd < 0)
+        return NULL;
+    snprintf(request.ifr_name, IF_NAMESIZE, "%.*s", IF_NAMESIZE - 1, nic);
+    code = ioctl(fd, SIOCGIFFLAGS, &request) == 0 ? 0 : errno;
+    close(fd);
+    if (code != 0)
+        return code == ENODEV ? "does not exist" : NULL;
+    if ((request.ifr_flags & IFF_UP) == 0)
+        return "is down";
+    return (request.ifr_flags & IFF_RUNNING) == 0 ? "has no link" : NULL;
+}
+
+static const char *link_fault_in(const char *netns, const char *nic)
+{
+    const char *fault = NULL;
+    char path[PATH_MAX];
+    int here, there;
+
+    if (*netns == '\0')
+        return link_fault(nic);
+    snprintf(path, sizeof path, "/run/netns/%s", netns);
+    there = open(path, O_RDONLY | O_CLOEXEC);
+    if (there < 0)
+        return errno == ENOENT ? "does not exist" : NULL;
+    here = open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC);
+    if (here >= 0 && setns(there, CLONE_NEWNET) == 0) {
+        fault = link_fault(nic);
+        setns(here, CLONE_NEWNET);
+    }
+    if (here >= 0)
+        close(here);
+    close(there);
+    return fault;
+}
+
+bool followers_has_link(const char *database, const char *follower, char *why,
+                        size_t size)
+{
+    char path[PATH_MAX], text[NEWS_BYTES] = "", *netns = text;
+    ssize_t len = readlink(path_of(database, "links", follower, path), text,
+                           sizeof text - 1);
+    const char *nic = strsep(&netns, "/"), *fault;
+
+    if (len <= 0 || netns == NULL)
+        return true;
+    if (*nic == '\0') {
+        snprintf(why, size, "no interface has the network of %s", follower);
+        return false;
+    }
+    fault = link_fault_in(netns, nic);
+    if (fault != NULL)
+        snprintf(why, size, "%s, the interface of %s, %s", nic, follower,
+                 fault);
+    return fault == NULL;
+}
+
+void followers_need_link(const struct ocf *ocf, const char *database,
+                         const char *nic, const char *netns)
+{
+    char path[PATH_MAX], fresh[PATH_MAX + 1], text[NEWS_BYTES];
+
+    mkdir(path_of(database, "links", NULL, path), 0700);
+    path_of(database, "links", ocf_instance(ocf), path);
+    if (nic == NULL) {
+        unlink(path);
+        return;
+    }
+    /* An interface that is down has no routes to be found by. */
+    if (*nic == '\0' &&
+        !followers_has_link(database, ocf_instance(ocf), text, sizeof text))
+        return;
+    snprintf(text, sizeof text, "%s/%s", nic, netns);
+    snprintf(fresh, sizeof fresh, "%s~", path);
+    unlink(fresh);
+    if (symlink(text, fresh) == 0)
+        rename(fresh, path);
 }
 
 bool followers_has_joined(const struct ocf *ocf, const char *database)
@@ -280,4 +368,18 @@ int followers_count_absent(const struct ocf *ocf, struct buf *present)
     }
     freeifaddrs(all);
     return absent;
+}
+
+bool followers_have_link(const struct ocf *ocf, char *why, size_t size)
+{
+    char path[PATH_MAX];
+    DIR *dir = opendir(path_of(ocf_instance(ocf), "links", NULL, path));
+    const char *name;
+    bool linked = true;
+
+    while (linked && (name = next_name(dir)) != NULL)
+        linked = followers_has_link(ocf_instance(ocf), name, why, size);
+    if (dir != NULL)
+        closedir(dir);
+    return linked;
 }

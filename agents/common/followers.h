@@ -22,6 +22,15 @@ int followers_join(const struct ocf *ocf, const char *database,
 void followers_leave(const struct ocf *ocf, const char *database);
 bool followers_has_joined(const struct ocf *ocf, const char *database);
 
+/* After followers_join: clients reach this follower by that interface. "": the node has none in
+ * their network. NULL: links do not matter. */
+void followers_need_link(const struct ocf *ocf, const char *database,
+                         const char *nic, const char *netns);
+
+/* As followers_have_link, for one of them. */
+bool followers_has_link(const char *database, const char *follower, char *why,
+                        size_t size);
+
 /* Waits for this follower's other actions. It is held until the process ends. */
 void followers_lock(const struct ocf *ocf);
 
@@ -54,5 +63,9 @@ bool followers_addresses(const struct ocf *ocf, char *text, size_t size);
 
 /* How many are on no interface; -1: not known. Adds the others to `present`, which may be NULL. */
 int followers_count_absent(const struct ocf *ocf, struct buf *present);
+
+/* False, with words for people, if the interface of an address has no link on this node, in any
+ * role. Never blocks, and takes microseconds. */
+bool followers_have_link(const struct ocf *ocf, char *why, size_t size);
 
 #endif

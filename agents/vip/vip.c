@@ -179,10 +179,12 @@ static int check_address(const struct ocf *ocf, const struct vip *vip)
     return OCF_ERR_GENERIC;
 }
 
+/* The link of an address that follows is its database's concern. A failure would make Pacemaker
+ * stop the address, and the database would no longer know of the link. */
 static int check_link(const struct ocf *ocf, const struct vip *vip)
 {
     if (ocf_number(ocf, VIP_CHECK_LINK_STATUS) == 0 ||
-        iface_has_link(&vip->iface))
+        ocf_given(ocf, VIP_FOLLOWS) || iface_has_link(&vip->iface))
         return OCF_SUCCESS;
     ocf_reason(ocf, "%s: %s %s", vip->asked.ip, vip->iface.name,
                (vip->iface.flags & IFF_UP) != 0 ? "has no link" : "is down");
@@ -587,17 +589,46 @@ static int vip_follow(struct ocf *ocf)
     return is_due_here(ocf) ? vip_start(ocf) : vip_stop(ocf);
 }
 
+/* The interface that has it, or would get it; "" if there is none. */
+static const char *find_nic(const struct ocf *ocf, struct vip *vip)
+{
+    struct network network;
+    int code = look(ocf, vip);
+
+    if (vip->asked.nic[0] != '\0')
+        return vip->asked.nic;
+    if (code != OCF_SUCCESS && !vip->nowhere &&
+        address_network(&vip->ip, 0, vip_prefix(ocf), &network) == 0)
+        iface_find(NULL, network.iface, &vip->iface);
+    return vip->iface.name;
+}
+
+static bool has_link(const struct ocf *ocf)
+{
+    char why[OCF_REASON_MAX];
+
+    if (followers_has_link(ocf_text(ocf, VIP_FOLLOWS), ocf_instance(ocf), why,
+                           sizeof why))
+        return true;
+    ocf_log(ocf, LOG_WARNING, "%s", why);
+    return false;
+}
+
 /* Also passes changed parameters on. */
 static int join(struct ocf *ocf)
 {
+    const char *database = ocf_text(ocf, VIP_FOLLOWS);
     struct vip vip;
-    int code;
+    const char *nic = find_nic(ocf, &vip);
+    int code = followers_join(ocf, database, vip.asked.ip);
 
-    take_parameters(ocf, &vip);
-    code = followers_join(ocf, ocf_text(ocf, VIP_FOLLOWS), vip.asked.ip);
-    return code == 0 ? OCF_SUCCESS
-                     : fail(ocf, &vip,
-                            "could not be recorded in the run directory", code);
+    if (code != 0)
+        return fail(ocf, &vip, "could not be recorded in the run directory",
+                    code);
+    followers_need_link(
+        ocf, database, ocf_number(ocf, VIP_CHECK_LINK_STATUS) != 0 ? nic : NULL,
+        vip.asked.netns);
+    return OCF_SUCCESS;
 }
 
 /* False only if Pacemaker knows that no other node has started this address, or been promoted. */
@@ -637,12 +668,28 @@ static int check_follower(const struct ocf *ocf)
                : check_alone(ocf, &vip, 2, 0, OCF_ERR_GENERIC);
 }
 
+/* Whether the node lacks the network for now. If no node has it, the address is mistyped. */
+static bool awaits_network(const struct ocf *ocf)
+{
+    struct vip vip;
+    const char *nic = find_nic(ocf, &vip);
+
+    if (vip.nowhere || vip.own.iface != 0)
+        return false;
+    switch_on(ocf, &vip);
+    return ocf_number(ocf, VIP_CHECK_LINK_STATUS) != 0 &&
+           (*nic == '\0' ? may_be_on_other_node(ocf)
+                         : vip.iface.index != 0 && !iface_has_link(&vip.iface));
+}
+
 static int run_start(struct ocf *ocf)
 {
     int code;
 
     if (!ocf_given(ocf, VIP_FOLLOWS))
         return vip_start(ocf);
+    if (awaits_network(ocf))
+        return join(ocf);
     code = vip_validate_here(ocf);
     if (code == OCF_SUCCESS)
         code = check_follower(ocf);
@@ -679,6 +726,8 @@ static int run_monitor(struct ocf *ocf)
         return code;
     if (!is_due_here(ocf))
         return vip_stop(ocf);
+    if (!has_link(ocf))
+        return OCF_SUCCESS;
     return look(ocf, &vip) == OCF_NOT_RUNNING ? vip_start(ocf)
                                               : vip_monitor(ocf);
 }

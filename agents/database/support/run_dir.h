@@ -8,6 +8,7 @@
  *   primary           role           a link to "up NODE" or "down NODE"; until that or the role changes
  *   followers/NAME    that follower  its callback; while it runs
  *   addresses/NAME    that follower  a link to its address, which the lease guards; while it runs
+ *   links/NAME        that follower  a link to "INTERFACE/NETNS" of its address; while it runs
  *   callback          fast           the parameters for steps; while a resident process is wanted
  *   pooler            pooler         the parameters for its commands; until the next command
  *   leaving           leaving        standbys that are about to stop; at most a minute
