@@ -131,6 +131,12 @@ struct driver {
      * standby has no backlog. */
     int (*await_replay)(void *context, uint64_t until_ms);
 
+    /* Waits until a standby has applied all whole transactions that it has received now. Its
+     * source may be dead, or it may be isolated. False: not by `until_ms`, or the server has not
+     * answered by then. It changes nothing, and sets no reason. No write depends on the answer.
+     * NULL: a standby has no backlog. */
+    bool (*has_applied)(void *context, uint64_t until_ms);
+
     /* Before a planned demotion: does what shortens it, while clients are still served. It
      * sets no reason. May be NULL. */
     void (*flush)(void *context);

@@ -537,6 +537,20 @@ static int close_server(void *context)
     return rc;
 }
 
+static bool has_applied(void *context, uint64_t until_ms)
+{
+    struct database_server *server = context;
+    const size_t received = server->got;
+
+    (void)until_ms;
+    model_others();
+    if (!server->runs || server->refuses)
+        return false;
+    while (server->len < server->got && !server->busy && !model_is_unlucky(10))
+        apply(server);
+    return server->len >= received;
+}
+
 static int read_copy(struct database_server *server)
 {
     model_others();
@@ -748,6 +762,7 @@ static bool drain(void *context, const char *node)
 const struct driver servers_table = {.monitor = look,
                                      .drain = drain,
                                      .demote = close_server,
+                                     .has_applied = has_applied,
                                      .follow = follow,
                                      .follow_successor = follow_successor,
                                      .fetch = fetch,

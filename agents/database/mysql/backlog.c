@@ -10,7 +10,7 @@
 #include "lib/buf.h"
 
 enum {
-    PAUSE_MS = 10,
+    PAUSE_MS = 5,
     LOCKS_MS = 200, /* InnoDB does not renew a list that is read more often */
     BLOCKED_MS = 1000,
     ANSWER_MS = 2000
@@ -76,4 +76,42 @@ int mysql_backlog_await(void *context, uint64_t until_ms)
     buf_free(&received);
     mysql_conn_close(conn);
     return rc;
+}
+
+/* The server counts a transaction as received when it has its last event. */
+static bool applies_by(struct mysql_conn *conn, uint64_t until_ms)
+{
+    const struct mysql_dialect *dialect = mysql_dialect_of(conn);
+    struct buf received = {0};
+    bool applied;
+
+    if (!mysql_source_query(conn))
+        return false;
+    buf_printf(&received, "%s", mysql_conn_text(conn, dialect->received));
+    while (!(applied = dialect->has_applied(conn, buf_text(&received))) &&
+           mysql_conn_errno(conn) == 0 && ocf_now_ms() + PAUSE_MS < until_ms)
+        poll(NULL, 0, PAUSE_MS);
+    buf_free(&received);
+    return applied;
+}
+
+bool mysql_backlog_has_applied(void *context, uint64_t until_ms)
+{
+    struct mysql_session *session = context;
+    struct mysql_conn_failure failure;
+    bool applied;
+
+    if (session->conn == NULL)
+        session->conn = mysql_login_open(session->ocf, until_ms, &failure);
+    if (session->conn == NULL)
+        return false;
+    session->dialect = mysql_dialect_of(session->conn);
+    mysql_conn_set_deadline(session->conn, until_ms);
+    applied = applies_by(session->conn, until_ms);
+    mysql_conn_set_deadline(session->conn, session->database->deadline_ms);
+    if (mysql_conn_errno(session->conn) != 0) {
+        mysql_conn_close(session->conn);
+        session->conn = NULL;
+    }
+    return applied;
 }

@@ -10,7 +10,8 @@ bool mysql_backlog_is_blocked(struct mysql_conn *conn);
 /* The same now and a moment later, so that a brief wait does not count. */
 bool mysql_backlog_stays_blocked(struct mysql_conn *conn);
 
-/* `await_replay` of driver.h. */
+/* `await_replay` and `has_applied` of driver.h. */
 int mysql_backlog_await(void *context, uint64_t until_ms);
+bool mysql_backlog_has_applied(void *context, uint64_t until_ms);
 
 #endif

@@ -17,7 +17,7 @@ enum {
     WATCH_MS = 2000,  /* for streaming or replay to resume */
     CONNECT_MS = 300, /* for a new source */
     PAUSE_MS = 20,
-    REPLAY_PAUSE_MS = 10,
+    REPLAY_PAUSE_MS = 5,
     BLOCKED_MS = 1000,
     ANSWER_MS = 2000,
     /* The flushed WAL may end within a record, which is replayed only after the next flush. */
@@ -317,4 +317,57 @@ int pgsql_receiver_await_replay(void *context, uint64_t until_ms)
         rc = await_replayed(conn, pgsql_conn_number(conn, "known"), until_ms);
     pgsql_conn_close(conn);
     return rc;
+}
+
+/* A process keeps its wait event until it runs again. */
+static bool is_asleep(uint64_t pid)
+{
+    char name[32], text[1024];
+
+    snprintf(name, sizeof name, "%" PRIu64 "/stat", pid);
+    smallfile_read(&(struct smallfile_dir){.path = "/proc"}, name, text,
+                   sizeof text);
+    return strstr(text, ") S ") != NULL;
+}
+
+/* If the WAL ends within a record, the LSNs stay apart, and the startup process waits for more.
+ * EINPROGRESS: not by `until_ms`. 1: a query has failed. */
+static int replay_received(struct pgsql_conn *conn, uint64_t until_ms)
+{
+    uint64_t received = 0;
+
+    while (pgsql_conn_query(
+        conn, "SELECT pg_last_wal_receive_lsn() - '0/0' AS received, "
+              "pg_last_wal_replay_lsn() - '0/0' AS replayed, (SELECT pid FROM "
+              "pg_stat_get_activity(NULL) WHERE backend_type = 'startup' AND "
+              "wait_event IN ('RecoveryWalStream', "
+              "'RecoveryRetrieveRetryInterval')) AS idle")) {
+        if (received == 0)
+            received = pgsql_conn_number(conn, "received");
+        if ((received > 0 && pgsql_conn_number(conn, "replayed") >= received) ||
+            is_asleep(pgsql_conn_number(conn, "idle")))
+            return 0;
+        if (ocf_now_ms() + REPLAY_PAUSE_MS >= until_ms)
+            return EINPROGRESS;
+        poll(NULL, 0, REPLAY_PAUSE_MS);
+    }
+    return 1;
+}
+
+bool pgsql_receiver_has_applied(void *context, uint64_t until_ms)
+{
+    struct pgsql_session *session = context;
+    bool refused;
+    int rc;
+
+    if (session->conn == NULL && !session->unready)
+        session->conn = pgsql_session_peek(session, until_ms, &refused);
+    if (session->conn == NULL)
+        return false;
+    pgsql_conn_set_deadline(session->conn, until_ms);
+    rc = replay_received(session->conn, until_ms);
+    pgsql_conn_set_deadline(session->conn, session->database->deadline_ms);
+    if (rc == 1)
+        pgsql_session_disconnect(session);
+    return rc == 0;
 }
