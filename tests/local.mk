@@ -215,6 +215,7 @@ cluster_files = \
 	tests/cluster/lib/docs-groups \
 	tests/cluster/lib/fast \
 	tests/cluster/lib/fast-rounds \
+	tests/cluster/lib/half-faults \
 	tests/cluster/lib/outages-database \
 	tests/cluster/lib/outages-group \
 	tests/cluster/lib/outages-rewind \
