@@ -46,6 +46,7 @@ EXTRA_DIST += \
 	docs/data/performance-writes.csv docs/data/performance-writes.svg \
 	docs/data/size.csv docs/data/size.svg \
 	docs/data/availability.svg docs/data/performance-databases.csv \
+	docs/applications.md \
 	docs/adoption.md \
 	docs/clients.md \
 	docs/clusters.md \

@@ -40,6 +40,7 @@ mutant_tests += tests/ocf/run-mysql-inventory tests/ocf/run-redis-inventory
 # These take minutes each: `make check-long`.
 long_tests = \
 	tests/ocf/run-copy-loops \
+	tests/ocf/run-applications \
 	tests/ocf/run-details \
 	tests/ocf/run-mysql-configs \
 	tests/ocf/run-mysql-import \
@@ -261,7 +262,7 @@ cluster_files = \
 EXTRA_DIST += \
 	$(database_tests) $(long_tests) tests/ocf/measure-pgsql-rewind \
 	$(lab_files) $(cluster_files) $(cluster_tests) \
-	$(ocf_scripts) tests/ocf/database tests/ocf/mysql tests/ocf/own-network tests/ocf/pgsql tests/ocf/pgsql-pair tests/ocf/redis tests/ocf/table tests/ocf/with-daemon \
+	$(ocf_scripts) tests/ocf/database tests/ocf/mysql tests/ocf/application.py tests/ocf/own-network tests/ocf/pgsql tests/ocf/pgsql-pair tests/ocf/redis tests/ocf/table tests/ocf/with-daemon \
 	tests/ocf/outside tests/ocf/watch-directory \
 	$(supervise_tests) tests/supervise/cases tests/supervise/no-init tests/supervise/tool \
 	tests/supervise/watcher \
@@ -302,6 +303,7 @@ EXTRA_DIST += \
 	examples/orders/figures \
 	examples/orders/group_store.py \
 	examples/orders/orders.py \
+	examples/orders/outcomes \
 	examples/orders/run \
 	examples/orders/sql_store.py \
 	examples/orders/ways/hot \

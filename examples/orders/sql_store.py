@@ -1,4 +1,6 @@
-"""Keeps the orders in MariaDB. docs/recipes.md has the table and the settings:
+"""Keeps the orders in MariaDB, by the recipe of docs/applications.md.
+
+docs/recipes.md has the table and the settings:
 
     ORDERS_DATABASE   SQLAlchemy's URL
     ORDERS_ENGINE     further arguments of create_engine, as JSON
@@ -10,7 +12,7 @@ import time
 from sqlalchemy import create_engine, exc, text
 
 UNAVAILABLE = (exc.OperationalError,)
-RETRY_FOR_S = 5
+RETRY_FOR_S = 30
 RETRY_AFTER_S = 0.1
 
 # A repeated order is a write too. Its commit waits for a standby, which then
