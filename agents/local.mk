@@ -86,6 +86,13 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/fast/resident_core.c agents/database/fast/resident_core.h \
 	agents/database/fast/step.c agents/database/fast/step.h \
 	agents/database/fast/turn.c agents/database/fast/turn.h \
+	agents/database/pulse/beat.c agents/database/pulse/beat.h \
+	agents/database/pulse/disk_probe.c agents/database/pulse/disk_probe.h \
+	agents/database/pulse/judgement.c agents/database/pulse/judgement.h \
+	agents/database/pulse/pulse.c agents/database/pulse/pulse.h \
+	agents/database/pulse/reaction.c agents/database/pulse/reaction.h \
+	agents/database/pulse/server_probe.c agents/database/pulse/server_probe.h \
+	agents/database/actions/lifecycle.c agents/database/actions/lifecycle.h \
 	agents/database/actions/role.c agents/database/actions/role.h \
 	agents/database/support/run_dir.c agents/database/support/run_dir.h \
 	agents/database/rules/fitness.c agents/database/rules/fitness.h \

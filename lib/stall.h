@@ -1,7 +1,7 @@
 /* stall: what processes wait for, as /proc shows it, in words for an exit reason.
  *
  * WHAT
- *   A single sample, as a hint for people. No decision depends on it.
+ *   A single sample, as a hint for people. A database's pulse also takes repeated samples as a sign of work.
  *
  * INVARIANTS (tests/ocf/run-timeouts)
  *   Only stall_look_at_disk touches another file system than /proc, so only it can hang

@@ -42,6 +42,7 @@ long_tests = \
 	tests/ocf/run-copy-loops \
 	tests/ocf/run-applications \
 	tests/ocf/run-details \
+	tests/ocf/run-pulse \
 	tests/ocf/run-mysql-configs \
 	tests/ocf/run-mysql-import \
 	tests/ocf/run-mysql-links \

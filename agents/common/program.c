@@ -145,8 +145,8 @@ static enum program_state state_of(const char *name)
     return strcmp(name, "ending") == 0 ? PROGRAM_SILENT : PROGRAM_STOPPED;
 }
 
-static void look_until(const struct ocf *ocf, uint64_t until_ms,
-                       struct program_seen *seen)
+void program_look_until(const struct ocf *ocf, uint64_t until_ms,
+                        struct program_seen *seen)
 {
     char text[ANSWER_MAX], value[32];
     struct instance instance;
@@ -181,12 +181,12 @@ static void look_until(const struct ocf *ocf, uint64_t until_ms,
 
 void program_look(const struct ocf *ocf, struct program_seen *seen)
 {
-    look_until(ocf, ocf_deadline_ms(ocf), seen);
+    program_look_until(ocf, ocf_deadline_ms(ocf), seen);
 }
 
 void program_look_briefly(const struct ocf *ocf, struct program_seen *seen)
 {
-    look_until(ocf, ocf_part_ms(ocf, 1, 2), seen);
+    program_look_until(ocf, ocf_part_ms(ocf, 1, 2), seen);
 }
 
 bool program_has_ended(const struct program_seen *seen)

@@ -155,6 +155,9 @@ void program_look(const struct ocf *ocf, struct program_seen *seen);
 /* The same for a stop: it leaves time to kill a hotwarm-program that does not answer. */
 void program_look_briefly(const struct ocf *ocf, struct program_seen *seen);
 
+void program_look_until(const struct ocf *ocf, uint64_t until_ms,
+                        struct program_seen *seen);
+
 /* Silence is no proof of that: a look at the deadline gets no answer. */
 bool program_has_ended(const struct program_seen *seen);
 

@@ -251,6 +251,16 @@ struct database_kind {
      * kill one that does not. Sets no reason. */
     bool (*answers)(void *context, uint64_t until_ms);
 
+    /* For the pulse, several times a second: connects as a new client, and returns when the server
+     * has answered, or at `until_ms`. It does not wait for one that is loading. False: a refusal,
+     * which the server may log. It changes nothing, and sets no reason. */
+    bool (*greet)(const struct ocf *ocf, uint64_t until_ms);
+    bool forks; /* a process for each client, so that `greet` is costly */
+
+    /* For the pulse: adds the directories that a commit needs, without asking the server. They need
+     * not exist. Returns the server's user. */
+    uid_t (*list_disks)(const struct ocf *ocf, struct argv *directories);
+
     /* The main process of a server that runs on this resource's data (unmanaged_find), or
      * 0. Called only while hotwarm-program runs none. Sets no reason, and works with
      * invalid parameters. */

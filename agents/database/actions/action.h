@@ -7,7 +7,7 @@
  *      action_begin --> failover_… --> role_publish --> action_end
  *
  * NOT HERE
- *   What each action does: database.c.
+ *   What each action does: lifecycle.c.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_ACTIONS_ACTION_H
 #define HOTWARM_AGENTS_DATABASE_ACTIONS_ACTION_H

@@ -1,9 +1,7 @@
 #include "agents/database/actions/database.h"
 
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 #include <syslog.h>
 
 #include "agents/common/forgotten_role.h"
@@ -11,107 +9,15 @@
 #include "agents/common/paths.h"
 #include "agents/database/actions/action.h"
 #include "agents/database/actions/demotion.h"
-#include "agents/database/actions/halt.h"
-#include "agents/database/actions/leaving.h"
+#include "agents/database/actions/lifecycle.h"
 #include "agents/database/actions/pooler.h"
-#include "agents/database/actions/probe.h"
 #include "agents/database/actions/role.h"
 #include "agents/database/fast/fast.h"
 #include "agents/database/fast/resident.h"
 #include "agents/database/fast/step.h"
 #include "agents/database/fast/turn.h"
-#include "agents/database/flow/placement.h"
-#include "agents/database/report/details.h"
-#include "agents/database/report/events.h"
-#include "agents/database/rules/node_list.h"
-
-enum {
-    /* How long a start waits for a server that is loading, without and with a primary
-     * elsewhere. Pacemaker promotes no node while a start is pending. */
-    START_VACANT_MS = 3000,
-    START_SERVED_MS = 10000,
-    /* How long a promotion fetches, and a demotion waits for a busy server. */
-    CHANGE_MS = 10000,
-    /* How long an action waits for replication that it has started. */
-    CONNECT_MS = 1000,
-    PAUSE_MS = 50
-};
-
-/* --- exit codes --- */
-
-#define EXPLAIN ": type hotwarm explain %s"
-
-/* An action that has to wait has not failed. */
-static int action_exit_code(const struct action *action,
-                            enum failover_result result)
-{
-    switch (result) {
-    case FAILOVER_DONE:
-        return OCF_SUCCESS;
-    case FAILOVER_WAITS:
-    case FAILOVER_BUSY:
-        ocf_log(action->ocf, LOG_WARNING, "read-only for now: %s",
-                action->failover.why);
-        return OCF_SUCCESS;
-    case FAILOVER_UNKNOWN:
-        return OCF_FAIL(action->ocf, OCF_ERR_GENERIC, "%s", action->store.why);
-    case FAILOVER_REPLACED:
-        return OCF_FAIL(action->ocf, OCF_ERR_GENERIC,
-                        "another node was promoted meanwhile");
-    case FAILOVER_FAILED:
-        break;
-    }
-    return OCF_ERR_GENERIC;
-}
-
-/* Only the promoted node reports this to Pacemaker. A standby logs it, and the primary
- * reports it from the standby's health: Pacemaker 2.1.5 may never promote a standby whose
- * monitor has once returned "degraded". */
-static int degraded(const struct action *action, const char *what,
-                    const char *why, bool promoted)
-{
-    /* A truncated command might name another node, so at most the first sentence is kept. */
-    if (promoted && strstr(why, " hotwarm ") != NULL &&
-        strlen(what) + strlen(why) > OCF_REASON_MAX) {
-        const char *end = strstr(why, ". "), *name = ocf_instance(action->ocf);
-
-        if (end != NULL &&
-            snprintf(NULL, 0, "%s%.*s" EXPLAIN, what, (int)(end - why), why,
-                     name) <= OCF_REASON_MAX)
-            ocf_reason(action->ocf, "%s%.*s" EXPLAIN, what, (int)(end - why),
-                       why, name);
-        else
-            ocf_reason(action->ocf, "%sa decision is needed" EXPLAIN, what,
-                       name);
-        return OCF_DEGRADED_PROMOTED;
-    }
-    if (promoted)
-        return OCF_FAIL(action->ocf, OCF_DEGRADED_PROMOTED, "%s%s", what, why);
-    ocf_log(action->ocf, LOG_NOTICE, "%s%s", what, why);
-    return OCF_SUCCESS;
-}
-
-/* A working server does not fail because the replica group is unavailable. */
-static int monitor_exit_code(const struct action *action,
-                             enum failover_result result, bool promoted)
-{
-    switch (result) {
-    case FAILOVER_DONE:
-        return promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
-    case FAILOVER_WAITS:
-        return degraded(action, "read-only: ", action->failover.why, promoted);
-    case FAILOVER_BUSY:
-        return degraded(action, "", action->failover.why, promoted);
-    case FAILOVER_UNKNOWN:
-        return degraded(action, "", action->store.why, promoted);
-    case FAILOVER_REPLACED:
-        return OCF_FAIL(action->ocf, OCF_FAILED_PROMOTED,
-                        "another node was promoted meanwhile");
-    case FAILOVER_FAILED:
-        break;
-    }
-    return promoted ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC;
-}
+#include "agents/database/pulse/beat.h"
+#include "agents/database/pulse/pulse.h"
 
 void database_stalls(const struct ocf *ocf, struct stall *stall)
 {
@@ -120,426 +26,22 @@ void database_stalls(const struct ocf *ocf, struct stall *stall)
                           stall);
 }
 
-/* --- the two roles --- */
-
-/* Replication that was started just now usually runs a moment later. Else the node would
- * count as stalled until its next monitor. */
-static enum failover_result monitor_standby(struct action *action)
-{
-    struct failover *failover = &action->failover;
-    enum failover_result result = failover_monitor_standby(failover);
-    enum failover_reads reads = failover->reads;
-    uint64_t until = ocf_now_ms() + CONNECT_MS;
-
-    while (failover->followed && failover->state == HEALTH_STALLED &&
-           (result == FAILOVER_DONE || result == FAILOVER_WAITS) &&
-           ocf_now_ms() < until) {
-        poll(NULL, 0, PAUSE_MS);
-        result = failover_monitor_standby(failover);
-    }
-    failover->reads = reads;
-    return role_publish(action, result, false);
-}
-
-/* --- start and stop --- */
-
-static void forget_lag(const struct ocf *ocf)
-{
-    tally_write_lags(paths_run_dir(), ocf_instance(ocf), NULL);
-}
-
-/* Pacemaker sets this variable only for a clone with notify=true. */
-static bool is_notified(void)
-{
-    const char *notify = getenv("OCF_RESKEY_CRM_meta_notify");
-
-    return notify != NULL && strcasecmp(notify, "true") == 0;
-}
-
-/* The reason tells the other nodes that this one does not count (placement.h). */
-static bool lacks_server(const struct ocf *ocf)
-{
-    const struct database_kind *kind = ocf_kind(ocf);
-    const char *package =
-        kind->missing_package != NULL ? kind->missing_package(ocf) : NULL;
-
-    if (package != NULL)
-        ocf_reason(ocf, PLACEMENT_NO_SERVER " (Debian: apt install %s)",
-                   package);
-    return package != NULL;
-}
-
-/* True only if the record proves it. A member may hold writes that others rely on. */
-static bool was_replaced(const struct record *record, const char *self)
-{
-    const struct record_node *own = record_get(record, self);
-
-    return record->term > 0 && strcmp(record->primary, self) != 0 &&
-           own != NULL && !own->member && !own->foreign;
-}
-
-static int start_server(struct action *action)
-{
-    struct record record = {.term = 0};
-    struct health health[RECORD_NODES];
-    bool ready = false, served = false;
-    bool known =
-        record_store_group.read(&action->store, &record) == 0 &&
-        record_store_group.read_health(&action->store, &record, health) == 0;
-
-    for (size_t i = 0; known && i < record.count; i++) {
-        if (strcmp(record.nodes[i].name, action->self) == 0)
-            continue;
-        ready = ready || health[i].fitness == HEALTH_READY;
-        served = served || health[i].state == HEALTH_PRIMARY;
-    }
-    if (ready)
-        action_limit_progress(action,
-                              served ? START_SERVED_MS : START_VACANT_MS);
-    halt_note_answer(action->ocf);
-    /* After a power cut, the last report is still there. */
-    if (known) {
-        record_store_group.write_health(&action->store, action->self, NULL);
-        details_withdraw(&action->store, action->self);
-    }
-    return action->kind->begin(action->failover.driver_context,
-                               was_replaced(&record, action->self));
-}
-
-static int start(struct ocf *ocf)
+static void tend_residents(const struct ocf *ocf, bool changed)
 {
     struct program_seen program;
-    struct action action;
-    enum failover_result result;
-    int code = OCF_SUCCESS;
 
-    if (action_is_pacemakers() &&
-        (!is_notified() ||
-         ocf_meta("promoted_max", ocf_meta("master_max", -1)) != 1))
-        return OCF_FAIL(ocf, OCF_ERR_ARGS,
-                        "this resource must be a clone with: promotable "
-                        "promoted-max=1 notify=true");
+    fast_tend(ocf, changed);
     program_look(ocf, &program);
-    if (program.state == PROGRAM_RUNS && !action_is_pacemakers())
-        return OCF_SUCCESS;
-    if (program.state == PROGRAM_STOPPED && !action_is_pacemakers())
-        code = halt_find_unmanaged(ocf) ? OCF_ERR_GENERIC : OCF_SUCCESS;
-    else if (program.state == PROGRAM_STOPPED)
-        code = halt_unmanaged(ocf);
-    if (code != OCF_SUCCESS)
-        return code;
-    if (lacks_server(ocf))
-        return OCF_ERR_INSTALLED;
-    if (program.state == PROGRAM_STOPPED)
-        fast_drop_saved_filter(ocf);
-    action_begin(&action, ocf);
-    code = start_server(&action);
-    if (code != OCF_SUCCESS && action.kind->is_restoring != NULL &&
-        action.kind->is_restoring(action.failover.driver_context) &&
-        failover_report_restore(&action.failover) != FAILOVER_DONE)
-        ocf_log(ocf, LOG_WARNING, "%s", action.store.why);
-    if (code == OCF_SUCCESS) {
-        events_note_start(&action);
-        result = failover_demote(&action.failover, false);
-        result = result == FAILOVER_DONE
-                     ? monitor_standby(&action)
-                     : role_publish_health(&action, result, false);
-        /* The next monitor or promotion reports the problem. */
-        if (result == FAILOVER_UNKNOWN) {
-            ocf_log(ocf, LOG_WARNING, "%s", action.store.why);
-            role_publish_unknown(&action);
-        } else {
-            code = action_exit_code(&action, result);
-        }
-    }
-    action_end(&action);
-    return code;
-}
-
-static int stop_server(const struct ocf *ocf)
-{
-    int code = program_stop(ocf);
-
-    return code == OCF_SUCCESS ? halt_unmanaged(ocf) : code;
-}
-
-static int stop(struct ocf *ocf)
-{
-    struct program_seen program;
-    struct action action;
-
-    forget_lag(ocf);
-    program_look_briefly(ocf, &program);
-    action_begin(&action, ocf);
-    action.database.purpose = DATABASE_TO_STOP;
-    action.database.deadline_ms = budget_action_ms(ocf, BUDGET_STOP);
-    action.database.progress_ms = action.database.deadline_ms;
-    if (program.state == PROGRAM_RUNS && !halt_hung(&action)) {
-        enum failover_result result = failover_demote(&action.failover, false);
-
-        if (result != FAILOVER_DONE)
-            ocf_log(ocf, LOG_WARNING,
-                    "could not record the replication position; the next "
-                    "start records it");
-        if (program.promoted || role_is_held(ocf))
-            halt_if_writable(&action, result);
-        events_note_demotion(&action, result);
-    } else {
-        events_note_demotion(&action, program.state == PROGRAM_RUNS
-                                          ? FAILOVER_BUSY
-                                          : FAILOVER_FAILED);
-    }
-    role_withdraw(&action);
-    action_end(&action);
-    return stop_server(ocf);
-}
-
-/* --- monitor --- */
-
-static void describe(struct action *action, const struct program_seen *program,
-                     struct tally_lags *lags)
-{
-    struct details details = {.ocf = action->ocf,
-                              .node = action->self,
-                              .promoted = program->promoted,
-                              .server = program->pid};
-
-    action->kind->lag(action->failover.driver_context, program->promoted, lags);
-    details_publish(&details, &action->failover, lags);
-}
-
-static int check_server(struct ocf *ocf, struct tally_lags *lags)
-{
-    struct program_seen program;
-    struct action action;
-    enum failover_result result;
-    int code;
-
-    program_look(ocf, &program);
-    if (program.state == PROGRAM_STOPPED || program.state == PROGRAM_IDLE) {
-        if (ocf_is_probe(ocf) && !program.answered)
-            probe_report(ocf);
-        code = ocf_not_running(ocf);
-        /* Processes that a crashed server leaves behind still belong to hotwarm-program. */
-        return !program.answered && halt_find_unmanaged(ocf) ? OCF_ERR_GENERIC
-                                                             : code;
-    }
-    if (program.state == PROGRAM_SILENT)
-        return OCF_FAIL(ocf, OCF_ERR_GENERIC, "%s", program.why);
-    if (ocf_is_probe(ocf))
-        return program.promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
-    if (!program.promoted && fast_is_wanted(ocf))
-        turn_yield(true);
-    action_begin(&action, ocf);
-    action.database.purpose = DATABASE_TO_TEND;
-    halt_note_question(ocf);
-    result =
-        program.promoted
-            ? role_publish(&action, failover_monitor_primary(&action.failover),
-                           true)
-            : monitor_standby(&action);
-    if (result != FAILOVER_FAILED)
-        halt_note_answer(ocf);
-    code = monitor_exit_code(&action, result, program.promoted);
-    if (action.degraded && code == OCF_RUNNING_PROMOTED)
-        code = degraded(&action, "", action.failover.why, true);
-    if (action.mute[0] != '\0' &&
-        (code == OCF_SUCCESS || code == OCF_RUNNING_PROMOTED))
-        code = degraded(&action, "", action.mute, program.promoted);
-    if (code == OCF_RUNNING_PROMOTED && pooler_lacks_resume(ocf))
-        code =
-            degraded(&action, "",
-                     "pooler_pause_command needs pooler_resume_command", true);
-    if (code == OCF_RUNNING_PROMOTED && ocf_explain_dispensable(ocf))
-        code = OCF_DEGRADED_PROMOTED;
-    if (code != OCF_ERR_GENERIC && code != OCF_FAILED_PROMOTED &&
-        result != FAILOVER_BUSY)
-        describe(&action, &program, lags);
-    action_end(&action);
-    return code;
-}
-
-static int monitor(struct ocf *ocf)
-{
-    struct tally_lags lags = {.count = 0};
-    int code = check_server(ocf, &lags);
-
-    if (!ocf_is_probe(ocf))
-        tally_write_lags(paths_run_dir(), ocf_instance(ocf), &lags);
-    return code;
-}
-
-/* --- changes of the role --- */
-
-/* True, with a reason, if a promotion that Pacemaker knows nothing of might make a second
- * primary. */
-static bool has_other_primary(struct action *action)
-{
-    struct record record;
-
-    if (record_store_group.read(&action->store, &record) != 0)
-        return OCF_FAIL(action->ocf, true, "%s", action->store.why);
-    if (record.term == 0 || strcmp(record.primary, action->self) == 0 ||
-        record_is_final(&record, record_get(&record, record.primary)))
-        return false;
-    return OCF_FAIL(action->ocf, true,
-                    "%s is the primary: type hotwarm switchover %s %s",
-                    record.primary, ocf_instance(action->ocf), action->self);
-}
-
-/* A primary that Pacemaker has forgotten closes on its notification. */
-static enum failover_result confirm(struct action *action, bool again)
-{
-    enum failover_result result;
-
-    while ((result = failover_confirm(&action->failover, again)) ==
-               FAILOVER_WAITS &&
-           action->failover.contested &&
-           ocf_now_ms() < action->database.progress_ms) {
-        poll(NULL, 0, PAUSE_MS);
-        action_forget_online(action);
-    }
-    return result;
-}
-
-static int take_role(struct action *action, bool again)
-{
-    struct ocf *ocf = action->ocf;
-    enum failover_result result = confirm(action, again);
-
-    /* After a success, Pacemaker would start the address here. */
-    if (result == FAILOVER_WAITS && action->failover.contested) {
-        program_set_role(ocf, false, "");
-        return OCF_FAIL(ocf, OCF_ERR_GENERIC, "%s", action->failover.why);
-    }
-    /* It stays as it was. The next monitor reports the problem. */
-    if (result == FAILOVER_UNKNOWN && again) {
-        ocf_log(ocf, LOG_WARNING, "%s", action->store.why);
-        return OCF_SUCCESS;
-    }
-    if (result == FAILOVER_DONE)
-        role_tell(ocf, ROLE_CONFIRMED);
-    events_note_promotion(action);
-    return action_exit_code(action, role_publish(action, result, true));
-}
-
-static int promote(struct ocf *ocf)
-{
-    struct program_seen program;
-    struct action action;
-    int code = OCF_ERR_GENERIC;
-    bool again;
-
-    program_look(ocf, &program);
-    again = program.state == PROGRAM_RUNS && program.promoted;
-    if (again && !action_is_pacemakers())
-        return OCF_SUCCESS;
-    forget_lag(ocf);
-    action_begin(&action, ocf);
-    action.database.purpose = DATABASE_TO_TEND;
-    action_limit_progress(&action, CHANGE_MS);
-    if (action_is_pacemakers() || !has_other_primary(&action))
-        code = program_set_role(ocf, true, "");
-    if (code == OCF_SUCCESS)
-        code = take_role(&action, again);
-    action_end(&action);
-    return code;
-}
-
-static int demote(struct ocf *ocf)
-{
-    struct program_seen program;
-    struct action action;
-    enum failover_result result;
-    int code = OCF_SUCCESS;
-
-    forget_lag(ocf);
-    program_look(ocf, &program);
-    if (program.state == PROGRAM_STOPPED)
-        return program.answered ? OCF_SUCCESS : halt_unmanaged(ocf);
-    action_begin(&action, ocf);
-    result = demotion_close(&action, program.state == PROGRAM_RUNS, CHANGE_MS);
-    events_note_demotion(
-        &action, program.state == PROGRAM_RUNS ? result : FAILOVER_FAILED);
-    /* It is isolated, which is what matters. The next monitor records its position. */
-    if (result == FAILOVER_UNKNOWN)
-        ocf_log(ocf, LOG_WARNING, "%s", action.store.why);
-    else if (result == FAILOVER_BUSY)
-        role_withdraw(&action);
-    else
-        code = action_exit_code(&action,
-                                role_publish_health(&action, result, false));
-    action_end(&action);
-    if (result == FAILOVER_BUSY)
-        return stop_server(ocf);
-    return code == OCF_SUCCESS ? program_set_role(ocf, false, "") : code;
-}
-
-/* On the primary, before and after a stop of other nodes. After a failure, the monitors do the
- * same. */
-static void notify_stop(struct ocf *ocf, bool before)
-{
-    struct action action;
-
-    leaving_note(ocf, before ? getenv("OCF_RESKEY_CRM_meta_notify_stop_uname")
-                             : NULL);
-    if (!before)
-        return;
-    action_begin(&action, ocf);
-    if (!node_list_has(action.failover.policy.leaving, action.self))
-        failover_release(&action.failover);
-    action_end(&action);
-}
-
-static void prepare_promotion(struct action *action)
-{
-    char node[NODES_NAME_BYTES];
-    enum failover_result result;
-
-    demotion_find_successor(node);
-    if (strcmp(node, action->self) != 0)
-        role_tell(action->ocf, ROLE_LOST);
-    result = failover_prepare(&action->failover, node);
-    if (action->failover.state != HEALTH_UNKNOWN)
-        role_publish(action, result, false);
-}
-
-/* `when` may be NULL. */
-static bool is_notice(const char *when, const char *what)
-{
-    const char *type = getenv("OCF_RESKEY_CRM_meta_notify_type");
-    const char *operation = getenv("OCF_RESKEY_CRM_meta_notify_operation");
-
-    return type != NULL && operation != NULL && strcmp(operation, what) == 0 &&
-           (when == NULL || strcmp(type, when) == 0);
-}
-
-static int notify(struct ocf *ocf)
-{
-    struct program_seen program;
-    struct action action;
-
-    program_look(ocf, &program);
-    if (program.state != PROGRAM_RUNS)
-        return OCF_SUCCESS;
-    if (is_notice(NULL, "stop") && program.promoted)
-        notify_stop(ocf, is_notice("pre", "stop"));
-    if (!is_notice(NULL, "promote") || program.promoted)
-        return OCF_SUCCESS;
-    action_begin(&action, ocf);
-    if (is_notice("pre", "promote"))
-        prepare_promotion(&action);
-    else
-        monitor_standby(&action);
-    action_end(&action);
-    return OCF_SUCCESS;
+    /* By hand, the agent may not know the node's name. */
+    if (program.state != PROGRAM_STOPPED && action_is_pacemakers())
+        pulse_tend(ocf);
 }
 
 /* Each action reads the reloadable parameters anyway. */
 static int reload_agent(struct ocf *ocf)
 {
     role_tell(ocf, ROLE_RELOADED);
-    fast_tend(ocf, true);
+    tend_residents(ocf, true);
     return OCF_SUCCESS;
 }
 
@@ -549,8 +51,6 @@ static int validate_all(struct ocf *ocf)
 
     return ocf_level(ocf) < 10 ? OCF_SUCCESS : kind->check(ocf);
 }
-
-/* --- beside the resident process --- */
 
 static bool is_running(int code)
 {
@@ -563,39 +63,41 @@ static int change(struct ocf *ocf, int (*run)(struct ocf *ocf))
     int code;
 
     if (!turn_await(ocf, TURN_CHANGE)) {
-        if (run != stop)
+        if (run != lifecycle_stop)
             return OCF_ERR_GENERIC;
         fast_end_resident(ocf);
     }
     code = run(ocf);
-    if ((run == demote || run == stop) && code == OCF_SUCCESS &&
-        !role_tell(ocf, ROLE_LOST))
+    if (run == lifecycle_stop)
+        pulse_end(ocf);
+    if ((run == lifecycle_demote || run == lifecycle_stop) &&
+        code == OCF_SUCCESS && !role_tell(ocf, ROLE_LOST))
         return OCF_ERR_GENERIC;
-    if (code == OCF_SUCCESS && run == stop)
+    if (code == OCF_SUCCESS && run == lifecycle_stop)
         fast_end(ocf);
     else if (code == OCF_SUCCESS)
-        fast_tend(ocf, true);
+        tend_residents(ocf, true);
     return code;
 }
 
 static int run_start(struct ocf *ocf)
 {
-    return change(ocf, start);
+    return change(ocf, lifecycle_start);
 }
 
 static int run_stop(struct ocf *ocf)
 {
-    return change(ocf, stop);
+    return change(ocf, lifecycle_stop);
 }
 
 static int run_promote(struct ocf *ocf)
 {
-    return change(ocf, promote);
+    return change(ocf, lifecycle_promote);
 }
 
 static int run_demote(struct ocf *ocf)
 {
-    return change(ocf, demote);
+    return change(ocf, lifecycle_demote);
 }
 
 /* Pacemaker is about to promote `node`. If this one is still promoted, it has forgotten that.
@@ -624,21 +126,21 @@ static int run_notify(struct ocf *ocf)
     bool promotes_another;
 
     demotion_find_successor(node);
-    promotes_another = is_notice("pre", "promote") && self != NULL &&
+    promotes_another = lifecycle_is_notice("pre", "promote") && self != NULL &&
                        *node != '\0' && strcmp(node, self) != 0;
     if (promotes_another && defend_role(ocf, node))
         return OCF_SUCCESS;
     /* The clients of a primary that has failed or is leaving may be waiting already. */
-    if (is_notice("pre", "demote") && *node != '\0' &&
+    if (lifecycle_is_notice("pre", "demote") && *node != '\0' &&
         (stopped == NULL || stopped[strspn(stopped, " ")] == '\0')) {
         if (self != NULL && strcmp(node, self) == 0)
             demotion_catch_up(ocf);
         fast_await_assessment(ocf);
     }
-    if (is_notice("pre", "demote") && self != NULL)
+    if (lifecycle_is_notice("pre", "demote") && self != NULL)
         demotion_avert_restart(ocf, self);
     if (turn_await(ocf, TURN_ROUTINE))
-        return notify(ocf);
+        return lifecycle_notify(ocf);
     if (promotes_another)
         role_tell(ocf, ROLE_LOST);
     return OCF_SUCCESS;
@@ -670,9 +172,9 @@ static int run_monitor(struct ocf *ocf)
         if (!turn_await(ocf, TURN_CHANGE))
             return program.promoted ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC;
     }
-    code = monitor(ocf);
+    code = lifecycle_monitor(ocf);
     if (is_running(code) && !ocf_is_probe(ocf))
-        fast_tend(ocf, false);
+        tend_residents(ocf, false);
     return code;
 }
 
@@ -698,6 +200,7 @@ const struct ocf_action database_actions[DATABASE_ACTIONS] = {
      .run = resident_run,
      .internal = true,
      .timeout_s = 20},
+    {.name = "pulse", .run = beat_run, .internal = true, .timeout_s = 20},
     {.name = "step", .run = step_run, .internal = true, .timeout_s = 120},
     {.name = "assess", .run = step_assess, .internal = true, .timeout_s = 30},
     {.name = "pause-pooler",

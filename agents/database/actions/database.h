@@ -18,6 +18,8 @@
  *   Demote and stop end a server that hangs, or that the cluster did not start (halt.h).
  *
  *   With failover=fast, a resident process takes the same steps between them (fast/fast.h).
+ *   Another one finds out whether the node serves (pulse/pulse.h). This module starts and ends both, and
+ *   takes turns with them. The work on the server is in lifecycle.h.
  *
  *   Each recurring monitor updates the lag for metrics (lib/tally.h); stop, promote and
  *   demote remove it.
@@ -37,7 +39,7 @@
 
 #include "agents/database/driver.h"
 
-enum { DATABASE_ACTIONS = 15 };
+enum { DATABASE_ACTIONS = 16 };
 
 /* For the agent's table; its `kind` is a struct database_kind. */
 extern const struct ocf_action database_actions[DATABASE_ACTIONS];

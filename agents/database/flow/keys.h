@@ -20,6 +20,11 @@
 #define HEALTH_WATCHES_KEY "hotwarm:watches:%s:%s"
 /* step: the number of false alarms; for an hour after the last. */
 #define ALARMS_KEY "hotwarm:alarms:%s"
+/* pulse: "server|disk|link SINCE_MS_SINCE_1970 TEXT", while that node does not serve. It expires
+ * within seconds. */
+#define STALL_KEY "hotwarm:stall:%s:%s"
+/* pulse: the number of failovers for such faults; for ten minutes after the first. */
+#define STALLS_KEY "hotwarm:stalls:%s"
 /* details. The first lasts as the health does, the second until a start or stop, or until
  * the tool asks for new settings. */
 #define DETAILS_KEY "hotwarm:details:%s:%s"

@@ -9,6 +9,7 @@
 #include "agents/database/mysql/listeners.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
+#include "agents/database/mysql/pulse.h"
 #include "agents/database/mysql/session.h"
 #include "agents/database/mysql/start.h"
 #include "agents/database/mysql/status.h"
@@ -104,6 +105,8 @@ static const struct database_kind kind = {.driver = &mysql_driver,
                                           .copy_port = copy_port,
                                           .hangs = hangs,
                                           .answers = mysql_session_answers,
+                                          .greet = mysql_pulse_greet,
+                                          .list_disks = mysql_pulse_list_disks,
                                           .find_unmanaged = find_unmanaged,
                                           .stop_signal = SIGTERM,
                                           .shutdown_acknowledges = true,

@@ -44,6 +44,7 @@ driver_sources += \
 	agents/database/mysql/paths.c agents/database/mysql/paths.h \
 	agents/database/mysql/persisted.c agents/database/mysql/persisted.h \
 	agents/database/mysql/position.c agents/database/mysql/position.h \
+	agents/database/mysql/pulse.c agents/database/mysql/pulse.h \
 	agents/database/mysql/read_only.c agents/database/mysql/read_only.h \
 	agents/database/mysql/disk_space.c agents/database/mysql/disk_space.h \
 	agents/database/mysql/session.c agents/database/mysql/session.h \

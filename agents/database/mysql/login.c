@@ -312,16 +312,31 @@ static void restore_account(const struct ocf *ocf, struct mysql_conn *conn)
     mysql_dialect_exec(conn, mysql_dialect_of(conn)->lock);
 }
 
-struct mysql_conn *mysql_login_peek(const struct ocf *ocf, uint64_t deadline_ms)
+static struct mysql_conn *open_socket(const struct ocf *ocf,
+                                      uint64_t deadline_ms)
 {
     char password[PASSWORD_BYTES] = "";
     const struct mysql_conn_target target =
         own_target(ocf, password, deadline_ms);
     struct mysql_conn_failure failure;
 
-    if (!read_password(ocf, password))
-        return NULL;
-    return begin_session(mysql_conn_open(&target, &failure), &failure);
+    return read_password(ocf, password) ? mysql_conn_open(&target, &failure)
+                                        : NULL;
+}
+
+struct mysql_conn *mysql_login_peek(const struct ocf *ocf, uint64_t deadline_ms)
+{
+    struct mysql_conn_failure failure;
+
+    return begin_session(open_socket(ocf, deadline_ms), &failure);
+}
+
+bool mysql_login_try(const struct ocf *ocf, uint64_t deadline_ms)
+{
+    struct mysql_conn *conn = open_socket(ocf, deadline_ms);
+
+    mysql_conn_close(conn);
+    return conn != NULL;
 }
 
 struct mysql_conn *mysql_login_open(const struct ocf *ocf, uint64_t deadline_ms,

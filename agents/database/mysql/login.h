@@ -44,6 +44,9 @@ struct mysql_conn *mysql_login_open(const struct ocf *ocf, uint64_t deadline_ms,
 struct mysql_conn *mysql_login_peek(const struct ocf *ocf,
                                     uint64_t deadline_ms);
 
+/* The same, but logs out at once. */
+bool mysql_login_try(const struct ocf *ocf, uint64_t deadline_ms);
+
 /* Logs in as `test_user`, through that socket. */
 struct mysql_conn *mysql_login_open_as_test_user(
     const struct ocf *ocf, const char *socket_path, uint64_t deadline_ms,

@@ -55,6 +55,7 @@
  *   login.cnf        login           the agent's account, also for mariabackup
  *   init.sql, port   login           the --init-file; the reserved port; renewed by a start
  *   listeners        listeners       the server's other ports; renewed by a start
+ *   logs             pulse           a path in each directory with a log; renewed by a start
  *   accounts         account         what the accounts were last created from
  *   hotwarm.host.*   hosts           as above; hosts.tried has when names were last resolved
  *   events-paused    events          the agent keeps the scheduler off; until a promotion or start

@@ -18,6 +18,7 @@
 #include "agents/database/mysql/old_notes.h"
 #include "agents/database/mysql/overrides.h"
 #include "agents/database/mysql/paths.h"
+#include "agents/database/mysql/pulse.h"
 #include "agents/database/mysql/start.h"
 #include "agents/database/support/startup.h"
 #include "lib/mem.h"
@@ -75,7 +76,8 @@ int mysql_session_connect(struct mysql_session *session)
     if (session->conn != NULL) {
         mysql_conn_set_deadline(session->conn, database->deadline_ms);
         session->dialect = mysql_dialect_of(session->conn);
-        if (mysql_listeners_note(session->ocf, session->conn, starting) != 0)
+        if (mysql_listeners_note(session->ocf, session->conn, starting) != 0 ||
+            mysql_pulse_note_logs(session->ocf, session->conn, starting) != 0)
             return 1;
         return starting ? finish_start(session) : 0;
     }

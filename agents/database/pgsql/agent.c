@@ -13,6 +13,7 @@
 #include "agents/database/pgsql/installation.h"
 #include "agents/database/pgsql/inventory.h"
 #include "agents/database/pgsql/param.h"
+#include "agents/database/pgsql/pulse.h"
 #include "agents/database/pgsql/session.h"
 #include "agents/database/pgsql/shutdown.h"
 #include "agents/database/pgsql/slots.h"
@@ -172,6 +173,9 @@ static const struct database_kind kind = {.driver = &pgsql_driver,
                                           .port = port,
                                           .check = check,
                                           .answers = answers,
+                                          .greet = pgsql_pulse_greet,
+                                          .forks = true,
+                                          .list_disks = pgsql_pulse_list_disks,
                                           .find_unmanaged = find_unmanaged,
                                           .stop_signal = SIGINT,
                                           .acks = acks,

@@ -23,6 +23,7 @@ driver_sources += \
 	agents/database/pgsql/param.c agents/database/pgsql/param.h \
 	agents/database/pgsql/paths.c agents/database/pgsql/paths.h \
 	agents/database/pgsql/position.c agents/database/pgsql/position.h \
+	agents/database/pgsql/pulse.c agents/database/pgsql/pulse.h \
 	agents/database/pgsql/receiver.c agents/database/pgsql/receiver.h \
 	agents/database/pgsql/rewind.c agents/database/pgsql/rewind.h \
 	agents/database/pgsql/script.c agents/database/pgsql/script.h \

@@ -11,6 +11,7 @@
 #include "agents/database/redis/inventory.h"
 #include "agents/database/redis/param.h"
 #include "agents/database/redis/paths.h"
+#include "agents/database/redis/pulse.h"
 #include "agents/database/redis/session.h"
 #include "agents/database/redis/start.h"
 #include "agents/database/redis/status.h"
@@ -59,6 +60,8 @@ static const struct database_kind kind = {.driver = &redis_driver,
                                           .missing_package = missing_package,
                                           .port = port,
                                           .answers = redis_session_answers,
+                                          .greet = redis_pulse_greet,
+                                          .list_disks = redis_pulse_list_disks,
                                           .find_unmanaged =
                                               redis_paths_find_unmanaged,
                                           .stop_signal = SIGTERM,

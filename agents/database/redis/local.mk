@@ -19,6 +19,7 @@ driver_sources += \
 	agents/database/redis/paths.c agents/database/redis/paths.h \
 	agents/database/redis/persistence.c agents/database/redis/persistence.h \
 	agents/database/redis/position.c agents/database/redis/position.h \
+	agents/database/redis/pulse.c agents/database/redis/pulse.h \
 	agents/database/redis/refusal.c agents/database/redis/refusal.h \
 	agents/database/redis/rename.c agents/database/redis/rename.h \
 	agents/database/redis/replication.c agents/database/redis/replication.h \

@@ -10,6 +10,9 @@
  *   addresses/NAME    that follower  a link to its address, which the lease guards; while it runs
  *   links/NAME        that follower  a link to "INTERFACE/NETNS" of its address; while it runs
  *   callback          fast           the parameters for steps; while a resident process is wanted
+ *   pulse.1           beat           its judgement; until a stop
+ *   pulse.parameters  pulse          what that process was started with; until they change
+ *   pulse.callback    pulse          all parameters; while it is being started
  *   pooler            pooler         the parameters for its commands; until the next command
  *   leaving           leaving        standbys that are about to stop; at most a minute
  *   unanswered        halt           since when the server is silent; until it answers or starts
@@ -19,6 +22,8 @@
  *   lock              held by
  *   flow.lock         the one action or step that works on the node (turn.h)
  *   resident.lock     the resident process
+ *   pulse.lock        hotwarm-pulse
+ *   disks.lock        its child that has files open on the server's disks
  *   assess.lock       the simulation of Pacemaker's choice
  *   pooler.N.lock     a command for the Nth pooler
  *

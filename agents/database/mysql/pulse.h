@@ -1,0 +1,15 @@
+/* pulse: `greet` and `list_disks` of struct database_kind. */
+#ifndef HOTWARM_AGENTS_DATABASE_MYSQL_PULSE_H
+#define HOTWARM_AGENTS_DATABASE_MYSQL_PULSE_H
+
+#include "agents/database/driver.h"
+#include "agents/database/mysql/conn.h"
+
+bool mysql_pulse_greet(const struct ocf *ocf, uint64_t until_ms);
+uid_t mysql_pulse_list_disks(const struct ocf *ocf, struct argv *directories);
+
+/* Notes where the server has its logs, if it was just `started` or there is no note. 0, or 1 with a reason. */
+int mysql_pulse_note_logs(const struct ocf *ocf, struct mysql_conn *conn,
+                          bool started);
+
+#endif

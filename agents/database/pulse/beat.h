@@ -1,0 +1,20 @@
+/* beat: the process hotwarm-pulse (pulse.h).
+ *
+ * WHAT
+ *   It only keeps time and judges (judgement.h). Whatever may block has a child of its own:
+ *
+ *      while the server runs     server_probe.h, disk_probe.h
+ *      while a fault is noted    reaction.h
+ *
+ *   A server that the agent is starting or ending is not probed. The process ends by itself soon
+ *   after hotwarm-program has.
+ */
+#ifndef HOTWARM_AGENTS_DATABASE_PULSE_BEAT_H
+#define HOTWARM_AGENTS_DATABASE_PULSE_BEAT_H
+
+#include "lib/ocf.h"
+
+/* The internal action. It returns when the process holds its lock. */
+int beat_run(struct ocf *ocf);
+
+#endif

@@ -1,0 +1,119 @@
+#include "agents/database/pulse/server_probe.h"
+
+#include <poll.h>
+#include <stdlib.h>
+
+#include "agents/common/runfile.h"
+#include "lib/stall.h"
+
+enum {
+    GREETING_MS = 60000,
+    GREETINGS_PER_TIMEOUT = 5,
+    AFTER_REFUSAL_MS = 10000,
+    PAUSE_MS = 20,
+    TEXT_BYTES = 4096
+};
+
+/* What follows `key` in that file of the process; "" if there is none. */
+static const char *read_field(pid_t pid, const char *file, const char *key,
+                              char text[TEXT_BYTES])
+{
+    const char *found;
+
+    runfile_head(text, TEXT_BYTES, "/proc/%d/%s", (int)pid, file);
+    found = strstr(text, key);
+    return found != NULL ? found + strlen(key) : "";
+}
+
+static char state_of_process(pid_t pid)
+{
+    char text[TEXT_BYTES];
+
+    return *read_field(pid, "status", "\nState:\t", text);
+}
+
+static bool is_stopped(pid_t pid)
+{
+    char state = state_of_process(pid);
+
+    return state == 'T' || state == 't';
+}
+
+/* A server that forks handles SIGCHLD in the loop that accepts clients, and finds nothing to do. */
+static void nudge(pid_t pid)
+{
+    const uint64_t bit = UINT64_C(1) << (SIGCHLD - 1);
+    char text[TEXT_BYTES];
+
+    kill(pid, SIGCHLD);
+    poll(NULL, 0, 1);
+    while ((strtoull(read_field(pid, "status", "\nShdPnd:\t", text), NULL, 16) &
+            bit) != 0)
+        poll(NULL, 0, PAUSE_MS);
+}
+
+static void greet(struct server_probe *probe, const struct ocf *ocf)
+{
+    const struct database_kind *kind = ocf_kind(ocf);
+    uint64_t until_ms;
+    bool admitted;
+
+    do {
+        until_ms = ocf_now_ms() + GREETING_MS;
+        admitted = kind->greet(ocf, until_ms);
+    } while (ocf_now_ms() >= until_ms);
+    probe->greet_ms = ocf_now_ms();
+    if (!admitted)
+        probe->greet_ms += AFTER_REFUSAL_MS;
+    else if (kind->forks)
+        probe->greet_ms +=
+            (uint64_t)ocf_number(ocf, DATABASE_STALL) / GREETINGS_PER_TIMEOUT;
+}
+
+bool server_probe_run(struct server_probe *probe, const struct ocf *ocf,
+                      bool full)
+{
+    const struct database_kind *kind = ocf_kind(ocf);
+    bool greets = full || ocf_now_ms() >= probe->greet_ms;
+
+    /* With a full listen queue, a stopped server would seem to refuse. */
+    while (is_stopped(probe->pid))
+        poll(NULL, 0, PAUSE_MS);
+    if (greets)
+        greet(probe, ocf);
+    else if (kind->forks)
+        nudge(probe->pid);
+    return greets;
+}
+
+static bool is_working(struct server_probe *probe)
+{
+    struct stall stall = {.state = STALL_NONE};
+    uint64_t before = probe->bytes;
+    char text[TEXT_BYTES];
+
+    if (is_stopped(probe->pid))
+        return false;
+    /* A long command, which may also be one that sleeps. */
+    runfile_head(text, sizeof text, "/proc/%d/wchan", (int)probe->pid);
+    if (state_of_process(probe->pid) == 'R' ||
+        strstr(text, "nanosleep") != NULL)
+        return true;
+    stall_look(probe->pid, &stall);
+    if (stall.state != STALL_DISK)
+        return stall.state == STALL_BUSY;
+    probe->bytes =
+        strtoull(read_field(stall.pid, "io", "\nread_bytes:", text), NULL, 10);
+    probe->bytes +=
+        strtoull(read_field(stall.pid, "io", "\nwrite_bytes:", text), NULL, 10);
+    return probe->bytes != before;
+}
+
+/* One look proves nothing: the timers of a server that hangs still wake its threads. */
+bool server_probe_progresses(struct server_probe *probe)
+{
+    bool worked = probe->worked;
+
+    probe->worked = is_working(probe);
+    return worked && probe->worked;
+}

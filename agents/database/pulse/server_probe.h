@@ -1,0 +1,25 @@
+/* server_probe: whether a new client gets an answer, and whether a silent server is at work. */
+#ifndef HOTWARM_AGENTS_DATABASE_PULSE_SERVER_PROBE_H
+#define HOTWARM_AGENTS_DATABASE_PULSE_SERVER_PROBE_H
+
+#include "agents/database/driver.h"
+
+/* Begins as zeros, with the server's main process. */
+struct server_probe {
+    pid_t pid;
+    uint64_t greet_ms; /* when the next connection is due */
+    uint64_t
+        bytes;   /* that the process had moved which last waited for a disk */
+    bool worked; /* at the last look */
+};
+
+/* Returns when the server has answered. Unless `full`, connections that the server may log are made
+ * less often, and in between only its main process has to respond. True: it has made one. */
+bool server_probe_run(struct server_probe *probe, const struct ocf *ocf,
+                      bool full);
+
+/* While that waits in another process: whether the server was at work at this look and the one
+ * before. It reads only /proc. */
+bool server_probe_progresses(struct server_probe *probe);
+
+#endif
