@@ -53,7 +53,9 @@ libadmin_a_SOURCES = \
 	tools/doctor/doctor_pacemaker.c \
 	tools/doctor/doctor_ports.c \
 	tools/doctor/doctor_resource.c \
+	tools/doctor/doctor_stop_order.c \
 	tools/facts/advice.c tools/facts/advice.h \
+	tools/facts/address.c tools/facts/address.h \
 	tools/facts/ask.c tools/facts/ask.h \
 	tools/facts/cluster.c tools/facts/cluster.h \
 	tools/facts/corosync.c tools/facts/corosync.h \

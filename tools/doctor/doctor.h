@@ -34,6 +34,10 @@ void doctor_fast(json_t *result, const json_t *cluster, const json_t *resource);
 void doctor_fast_addresses(json_t *result, const json_t *cluster,
                            const json_t *database);
 
+/* Whether a planned stop removes this address too early. Part of doctor_resource. */
+void doctor_stop_order(json_t *result, const json_t *cluster,
+                       const json_t *address);
+
 /* The current state on each node: faults, voters, clocks, flushes, versions, memory. */
 void doctor_health(json_t *result, const struct group *group);
 

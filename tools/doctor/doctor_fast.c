@@ -20,7 +20,7 @@ static bool list_constraints(const json_t *cluster, const json_t *address,
         const struct link *link = &links[i];
 
         TREE_EACH (constraint, cluster, link->list) {
-            /* That order keeps the address for a pooler's pause. */
+            /* That order keeps the address during a demotion. */
             if ((!cluster_names(constraint, link->one, address) &&
                  !cluster_names(constraint, link->other, address)) ||
                 (tree_is(constraint, "first-action", "demote") &&

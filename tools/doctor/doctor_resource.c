@@ -221,6 +221,9 @@ static void check_address(const struct subject *at)
         has_parameter(at->resource, "follows", "") &&
         !tree_is(anchor, "agent", "balancer"))
         need_order(at, anchor, "promote", "start");
+    /* The order that was just advised would form a loop with that one. */
+    if (anchor == NULL || are_tied(at, anchor, "orders", "first", "then"))
+        doctor_stop_order(at->result, at->cluster, at->resource);
     TREE_EACH (balancer, at->cluster, "resources") {
         struct subject front = {at->result, at->cluster, balancer,
                                 tree_get_text(balancer, "name"),

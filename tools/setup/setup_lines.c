@@ -35,6 +35,13 @@ static const char *value_of(const json_t *step, const char *name)
     return tree_get_text(json_object_get(step, "values"), name);
 }
 
+/* NAME=VALUE, if the step has that value. */
+static void put_option(struct buf *line, const json_t *step, const char *name)
+{
+    if (value_of(step, name)[0] != '\0')
+        buf_printf(line, " %s=%s", name, value_of(step, name));
+}
+
 static void end_line(struct buf *line, json_t *lines)
 {
     if (line->len > 0)
@@ -101,8 +108,12 @@ static void pcs_step(struct buf *line, const json_t *step)
     } else if (tree_is(step, "kind", "resource")) {
         pcs_resource(line, step);
     } else if (tree_is(step, "kind", "rsc_order")) {
-        buf_printf(line, "pcs constraint order promote %s then start %s id=%s",
-                   value_of(step, "first"), value_of(step, "then"), id);
+        buf_printf(line, "pcs constraint order %s %s then %s %s",
+                   value_of(step, "first-action"), value_of(step, "first"),
+                   value_of(step, "then-action"), value_of(step, "then"));
+        put_option(line, step, "kind");
+        put_option(line, step, "symmetrical");
+        buf_printf(line, " id=%s", id);
     } else if (tree_is(step, "kind", "rsc_colocation")) {
         buf_printf(line,
                    "pcs constraint colocation add %s with Promoted %s id=%s",
@@ -190,8 +201,12 @@ static void crm_step(struct buf *line, const json_t *step, json_t *lines)
     } else if (tree_is(step, "kind", "resource")) {
         crm_resource(line, step, lines);
     } else if (tree_is(step, "kind", "rsc_order")) {
-        buf_printf(line, "order %s Mandatory: %s:promote %s:start", id,
-                   value_of(step, "first"), value_of(step, "then"));
+        const char *kind = value_of(step, "kind");
+        buf_printf(line, "order %s %s: %s:%s %s:%s", id,
+                   kind[0] != '\0' ? kind : "Mandatory",
+                   value_of(step, "first"), value_of(step, "first-action"),
+                   value_of(step, "then"), value_of(step, "then-action"));
+        put_option(line, step, "symmetrical");
     } else if (tree_is(step, "kind", "rsc_colocation")) {
         buf_printf(line, "colocation %s inf: %s:Started %s:Promoted", id,
                    value_of(step, "rsc"), value_of(step, "with-rsc"));

@@ -6,6 +6,8 @@
 #include <strings.h>
 
 #include "agents/database/rules/node_list.h"
+#include "tools/doctor/doctor.h"
+#include "tools/facts/address.h"
 #include "tools/facts/corosync.h"
 #include "tools/facts/fast.h"
 #include "tools/facts/fencing.h"
@@ -233,8 +235,9 @@ static const char *make_promotable(const struct plan *plan, json_t *step,
     return clone;
 }
 
-static void add_order(const struct plan *plan, const char *name,
-                      const char *first, const char *then)
+/* Returns the step's values. */
+static json_t *add_order(const struct plan *plan, const char *name,
+                         const char *first, const char *then)
 {
     json_t *values =
         add_step(plan, "rsc_order",
@@ -244,6 +247,7 @@ static void add_order(const struct plan *plan, const char *name,
     tree_text(values, "first-action", "promote");
     tree_string(values, "then", then);
     tree_text(values, "then-action", "start");
+    return values;
 }
 
 /* ---- the replica group ---- */
@@ -435,6 +439,39 @@ static const char *plan_database(struct plan *plan)
 
 /* ---- the address and balancers ---- */
 
+/* Clients keep the address until the primary has closed their connections. The order is optional,
+ * so it causes and prevents no action. */
+static void add_stop_order(const struct plan *plan, const char *name,
+                           const char *top, const char *database)
+{
+    json_t *values = add_step(
+        plan, "rsc_order", setup_cib_new_id(plan->cib, "%s-stops-last", name));
+
+    tree_string(values, "first", database);
+    tree_text(values, "first-action", "demote");
+    tree_string(values, "then", top);
+    tree_text(values, "then-action", "stop");
+    tree_text(values, "kind", "Optional");
+    tree_text(values, "symmetrical", "false");
+}
+
+/* Setup only adds. For an address that constraints place, it gives doctor's advice. */
+static void order_existing_addresses(const struct plan *plan)
+{
+    TREE_EACH (address, plan->cluster, "resources") {
+        if (address_stops_before(plan->cluster, address) != plan->database)
+            continue;
+        if (tree_get_flag(address, "clone") &&
+            address_opposite_order(plan->cluster, address, plan->database) ==
+                NULL)
+            add_stop_order(plan, tree_get_text(address, "name"),
+                           tree_get_text(address, "top"),
+                           tree_get_text(plan->database, "top"));
+        else if (!plan->wish->fast)
+            doctor_stop_order(plan->result, plan->cluster, address);
+    }
+}
+
 /* Returns whether a node or a resource has it. */
 static bool check_address(const struct plan *plan, const char *ip,
                           const char *database)
@@ -487,7 +524,8 @@ static void plan_address(const struct plan *plan, const char *database)
     if (plan->wish->fast) {
         tree_string(json_object_get(step, "values"), "follows", followed);
         tree_object(step, "clone_meta");
-        make_clone(plan, step, DATA_NODES);
+        add_stop_order(plan, name, make_clone(plan, step, DATA_NODES),
+                       database);
         return;
     }
     if (fast_is_set(plan->database))
@@ -501,7 +539,8 @@ static void plan_address(const struct plan *plan, const char *database)
     tree_string(values, "with-rsc", database);
     tree_text(values, "with-rsc-role", "Promoted");
     tree_text(values, "score", "INFINITY");
-    add_order(plan, name, database, name);
+    tree_text(add_order(plan, name, database, name), "symmetrical", "false");
+    add_stop_order(plan, name, name, database);
 }
 
 static void plan_balancers(const struct plan *plan)
@@ -535,6 +574,7 @@ json_t *setup_plan(const struct setup_wish *wish, const json_t *cluster,
     setup_server_find_rivals(result, cib, wish->agent);
     plan_settings(&plan);
     plan_address(&plan, plan_database(&plan));
+    order_existing_addresses(&plan);
     if (wish->fast)
         plan_balancers(&plan);
     setup_fast_check(

@@ -334,7 +334,6 @@ static void what_defeats_a_fast_failover_is_found(void **state)
     (void)state;
     resources_give(DATABASE(FAST PAIR("rep_mode", "async")), ORDER,
                    "never-fast: pcs resource update x failover=fenced;");
-    resources_give(DATABASE("") PLAIN("v", "vip", ""), ORDER PLACED("v"), "");
     resources_give(DATABASE(FAST) PLAIN("v", "vip", ""), ORDER PLACED("v"),
                    "not-following: pcs resource disable v --wait && pcs "
                    "constraint delete with after && pcs resource clone v && "
@@ -350,11 +349,31 @@ static void what_defeats_a_fast_failover_is_found(void **state)
                    ORDER, "");
 }
 
-static void wrong_followers_are_found(void **state)
+#define STOPS_LAST(ID)                                                         \
+    "<rsc_order first='x-clone' first-action='demote' then='" ID               \
+    "' then-action='stop' symmetrical='false'/>"
+
+static void an_address_that_stops_before_the_demotion_is_found(void **state)
 {
     (void)state;
     resources_give(DATABASE(FAST) EVERYWHERE("vip", PAIR("follows", "x")),
-                   ORDER, "");
+                   ORDER,
+                   "stop-order: pcs constraint order demote x-clone then stop "
+                   "v-clone kind=Optional symmetrical=false;");
+    resources_give(DATABASE(FAST) EVERYWHERE("vip", PAIR("follows", "x")),
+                   ORDER STOPS_LAST("v-clone"), "");
+    resources_give(
+        DATABASE("") PLAIN("v", "vip", ""), ORDER PLACED("v"),
+        "stop-order: pcs constraint delete after && pcs constraint order "
+        "promote x-clone then start v symmetrical=false && pcs constraint "
+        "order demote x-clone then stop v kind=Optional symmetrical=false;");
+    resources_give(DATABASE("") PLAIN("v", "vip", ""),
+                   ORDER PLACED("v") STOPS_LAST("v"), "");
+}
+
+static void wrong_followers_are_found(void **state)
+{
+    (void)state;
     resources_give(DATABASE(FAST) EVERYWHERE("vip", PAIR("follows", "x")),
                    ORDER PLACED("v-clone"),
                    "not-following: pcs constraint delete with after;");
@@ -454,6 +473,7 @@ int main(void)
         cmocka_unit_test(a_database_needs_a_voter_on_each_node),
         cmocka_unit_test(what_defeats_a_fast_failover_is_found),
         cmocka_unit_test(an_address_that_draws_the_primary_is_found),
+        cmocka_unit_test(an_address_that_stops_before_the_demotion_is_found),
         cmocka_unit_test(wrong_followers_are_found),
         cmocka_unit_test(sbd_and_quorum_devices_are_understood),
         cmocka_unit_test(what_a_replica_reports_is_judged),
