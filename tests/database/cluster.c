@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/database/rules/node_list.h"
 #include "lib/mem.h"
 #include "tests/database/residents.h"
 
@@ -149,7 +150,9 @@ static int write_facts(void *context, const struct record *old,
     if (node->failover.goes_ahead && record->term > old->term)
         residents_note_overtaken(old->term);
     if (node->failover.goes_ahead && record->term > old->term &&
-        !record_awaits_lease(old) && count_running(node, record) < old->acks)
+        !record_awaits_lease(old) && count_running(node, record) < old->acks &&
+        (cluster.policy.strict ||
+         !node_list_has(node->failover.policy.leaving, old->primary)))
         servers_broken = "a handover has weakened synchronous replication";
     if (!node->failover.goes_ahead && record->term > old->term)
         check_predecessors(node, old->term);

@@ -121,7 +121,6 @@ static bool defend_role(struct ocf *ocf, const char *node)
 static int run_notify(struct ocf *ocf)
 {
     const char *self = getenv("OCF_RESKEY_CRM_meta_on_node");
-    const char *stopped = getenv("OCF_RESKEY_CRM_meta_notify_stop_uname");
     char node[NODES_NAME_BYTES];
     bool promotes_another;
 
@@ -130,15 +129,12 @@ static int run_notify(struct ocf *ocf)
                        *node != '\0' && strcmp(node, self) != 0;
     if (promotes_another && defend_role(ocf, node))
         return OCF_SUCCESS;
-    /* The clients of a primary that has failed or is leaving may be waiting already. */
-    if (lifecycle_is_notice("pre", "demote") && *node != '\0' &&
-        (stopped == NULL || stopped[strspn(stopped, " ")] == '\0')) {
-        if (self != NULL && strcmp(node, self) == 0)
-            demotion_catch_up(ocf);
-        fast_await_assessment(ocf);
-    }
-    if (lifecycle_is_notice("pre", "demote") && self != NULL)
+    if (lifecycle_is_notice("pre", "demote") && self != NULL) {
+        demotion_prepare(ocf, self);
         demotion_avert_restart(ocf, self);
+    }
+    if (lifecycle_is_notice("post", "stop"))
+        leaving_note(ocf, NULL);
     if (turn_await(ocf, TURN_ROUTINE))
         return lifecycle_notify(ocf);
     if (promotes_another)

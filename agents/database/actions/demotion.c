@@ -24,19 +24,29 @@ enum {
     CATCH_UP_MS = 30000 /* no monitor renews the node's health meanwhile */
 };
 
-void demotion_find_successor(char node[NODES_NAME_BYTES])
+static void find_first(const char *variable, char node[NODES_NAME_BYTES])
 {
-    const char *nodes = getenv("OCF_RESKEY_CRM_meta_notify_promote_uname");
+    const char *nodes = getenv(variable);
 
     snprintf(node, NODES_NAME_BYTES, "%.*s",
              nodes != NULL ? (int)strcspn(nodes, " ") : 0,
              nodes != NULL ? nodes : "");
 }
 
+void demotion_find_successor(char node[NODES_NAME_BYTES])
+{
+    find_first("OCF_RESKEY_CRM_meta_notify_promote_uname", node);
+}
+
 static bool is_starting(const char *node)
 {
     return node_list_has(getenv("OCF_RESKEY_CRM_meta_notify_start_uname"),
                          node);
+}
+
+static bool is_stopping(const char *node)
+{
+    return node_list_has(getenv("OCF_RESKEY_CRM_meta_notify_stop_uname"), node);
 }
 
 void demotion_avert_restart(const struct ocf *ocf, const char *self)
@@ -81,7 +91,7 @@ static int await_replay(struct ocf *ocf, uint64_t ms, uint64_t *took_ms)
 
 /* Each round applies what has arrived during the one before. If it is no shorter than that one,
  * the standby is as close as it gets. */
-void demotion_catch_up(struct ocf *ocf)
+static void catch_up(struct ocf *ocf)
 {
     uint64_t until_ms = ocf_now_ms() + CATCH_UP_MS, took_ms = 0,
              before_ms = UINT64_MAX;
@@ -103,6 +113,22 @@ void demotion_catch_up(struct ocf *ocf)
             "rest");
 }
 
+void demotion_prepare(struct ocf *ocf, const char *self)
+{
+    char primary[NODES_NAME_BYTES], successor[NODES_NAME_BYTES];
+
+    find_first("OCF_RESKEY_CRM_meta_notify_demote_uname", primary);
+    demotion_find_successor(successor);
+    /* A primary that is restarted has usually failed, so its clients are waiting already. */
+    if (*successor == '\0' || is_starting(primary))
+        return;
+    if (strcmp(successor, self) == 0) {
+        catch_up(ocf);
+        leaving_note(ocf, is_stopping(primary) ? primary : NULL);
+    }
+    fast_await_assessment(ocf);
+}
+
 /* The rest of the demotion restarts the server. Where nodes share processors or a disk, as virtual
  * machines do, that would lengthen the clients' wait. */
 static void await_successor(struct action *action, const char *node)
@@ -110,6 +136,8 @@ static void await_successor(struct action *action, const char *node)
     uint64_t until_ms = ocf_now_ms() + SUCCESSOR_MS;
     uint64_t deadline_ms = action->store.deadline_ms;
 
+    if (is_stopping(action->self) && !is_starting(action->self))
+        action->failover.policy.leaving = action->self;
     if (until_ms < deadline_ms)
         action->store.deadline_ms = until_ms;
     while (ocf_now_ms() + PAUSE_MS < until_ms &&

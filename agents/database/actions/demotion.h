@@ -18,10 +18,10 @@ void demotion_find_successor(char node[NODES_NAME_BYTES]);
  * This returns when such a transition has been aborted. */
 void demotion_avert_restart(const struct ocf *ocf, const char *self);
 
-/* In the notification before a planned demotion, on the node that is to be promoted: waits for
- * this standby's backlog, for which clients would otherwise wait. That ends when the primary's
- * node is lost. */
-void demotion_catch_up(struct ocf *ocf);
+/* In the same notification. The node that is to be promoted waits for its backlog, for which
+ * clients would otherwise wait. That ends when the primary's node is lost. It also notes whether
+ * the primary is about to stop (leaving.h). */
+void demotion_prepare(struct ocf *ocf, const char *self);
 
 /* `runs`: the server's process exists. `limit_ms`: how long to wait for a busy server.
  * FAILOVER_BUSY: it may still take writes. */

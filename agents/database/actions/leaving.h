@@ -3,7 +3,8 @@
  * WHAT
  *   The primary notes them in its run directory, so that a monitor between the announcement
  *   and the stop does not make commits wait for them again. The note expires, because
- *   Pacemaker does not tell when it abandons a stop.
+ *   Pacemaker does not tell when it abandons a stop. In a planned move, the successor notes the
+ *   primary in the same way.
  *
  * INVARIANTS (tests/database/model)
  *   The safety of a write depends on nothing here.

@@ -464,16 +464,12 @@ int lifecycle_demote(struct ocf *ocf)
     return code == OCF_SUCCESS ? program_set_role(ocf, false, "") : code;
 }
 
-/* On the primary, before and after a stop of other nodes. After a failure, the monitors do the
- * same. */
-static void notify_stop(struct ocf *ocf, bool before)
+/* On the primary, before a stop of other nodes. After a failure, the monitors do the same. */
+static void prepare_stop(struct ocf *ocf)
 {
     struct action action;
 
-    leaving_note(ocf, before ? getenv("OCF_RESKEY_CRM_meta_notify_stop_uname")
-                             : NULL);
-    if (!before)
-        return;
+    leaving_note(ocf, getenv("OCF_RESKEY_CRM_meta_notify_stop_uname"));
     action_begin(&action, ocf);
     if (!node_list_has(action.failover.policy.leaving, action.self))
         failover_release(&action.failover);
@@ -510,8 +506,9 @@ int lifecycle_notify(struct ocf *ocf)
     program_look(ocf, &program);
     if (program.state != PROGRAM_RUNS)
         return OCF_SUCCESS;
-    if (lifecycle_is_notice(NULL, "stop") && program.promoted)
-        notify_stop(ocf, lifecycle_is_notice("pre", "stop"));
+    if (lifecycle_is_notice("pre", "stop") &&
+        (program.promoted || role_is_held(ocf)))
+        prepare_stop(ocf);
     if (!lifecycle_is_notice(NULL, "promote") || program.promoted)
         return OCF_SUCCESS;
     action_begin(&action, ocf);

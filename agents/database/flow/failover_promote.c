@@ -25,6 +25,19 @@ static unsigned count_present(const struct failover *failover,
     return count;
 }
 
+/* False: `next` has too few members for a planned move. Its commits do not wait for a primary that
+ * is leaving. */
+static bool keep_acks(const struct failover *failover,
+                      const struct record *record, struct record *next)
+{
+    unsigned acks =
+        members_after_move(record, &failover->policy, failover->self);
+
+    if (acks < record->acks)
+        members_weaken(next, acks);
+    return count_present(failover, next) >= acks;
+}
+
 /* A primary that was demoted or restarted has reported that, unless it cannot reach the replica
  * group. Health outlasts a crash, and expires while Pacemaker runs no monitors. And a node that is
  * offline need not have been fenced: its replica may have been stopped. So the port decides. */
@@ -199,7 +212,7 @@ enum failover_result failover_promote_reported(struct failover *failover)
             if (!failover->goes_ahead && is_contested(failover, &view))
                 return FAILOVER_WAITS;
             if (was_handed_over(failover, &view.record) &&
-                count_present(failover, &decision.next) < view.record.acks) {
+                !keep_acks(failover, &view.record, &decision.next)) {
                 snprintf(failover->why, sizeof failover->why,
                          "waiting for standbys that acknowledge writes");
                 return FAILOVER_WAITS;

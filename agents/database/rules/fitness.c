@@ -341,7 +341,8 @@ bool fitness_opens_unaided(const struct fitness_view *view, const char *node)
     const struct record *record = &view->record;
     unsigned others = 0;
 
-    if (record->acks == 0 || strcmp(record_successor(record), node) != 0)
+    if ((record->acks == 0 && record->ending) ||
+        strcmp(record_successor(record), node) != 0)
         return false;
     for (size_t i = 0; i < record->count; i++) {
         const struct record_node *other = &record->nodes[i];
@@ -355,5 +356,5 @@ bool fitness_opens_unaided(const struct fitness_view *view, const char *node)
             return false;
         others += !succeeds && members_is_awaited(view->policy, other->name);
     }
-    return others >= record->acks;
+    return others >= members_after_move(record, view->policy, node);
 }

@@ -1,5 +1,7 @@
 #include "agents/database/rules/members.h"
 
+#include <string.h>
+
 #include "agents/database/rules/node_list.h"
 
 static bool is_following(const struct record *record, size_t i,
@@ -42,6 +44,24 @@ bool members_is_awaited(const struct decision_policy *policy, const char *node)
 {
     return !node_list_has(policy->nosync, node) &&
            !node_list_has(policy->leaving, node);
+}
+
+unsigned members_after_move(const struct record *record,
+                            const struct decision_policy *policy,
+                            const char *successor)
+{
+    unsigned staying = 0;
+
+    if (policy->strict || !node_list_has(policy->leaving, record->primary))
+        return record->acks;
+    for (size_t i = 0; i < record->count; i++) {
+        const struct record_node *node = &record->nodes[i];
+
+        staying += node->member && !policy->absent[i] &&
+                   strcmp(node->name, successor) != 0 &&
+                   members_is_awaited(policy, node->name);
+    }
+    return staying < record->acks ? staying : record->acks;
 }
 
 void members_cancel(struct record *record)

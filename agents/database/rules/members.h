@@ -32,6 +32,12 @@ const char *members_donor(const struct record *record, const char *self,
 /* Whether a commit may be made to wait for this standby. */
 bool members_is_awaited(const struct decision_policy *policy, const char *node);
 
+/* How many acknowledgements `successor` has to keep in a planned move: as many as now, unless the
+ * primary is leaving, and too few other members run. */
+unsigned members_after_move(const struct record *record,
+                            const struct decision_policy *policy,
+                            const char *successor);
+
 /* The result must be written before the server waits for only `acks`. */
 bool members_weaken(struct record *record, unsigned acks);
 
