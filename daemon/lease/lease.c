@@ -8,6 +8,7 @@ enum {
     WORD_VERSION = 1,
     ASKS = 0,
     AGREES = 1,
+    RELEASES = 2,
     LATELY_MS = 2000
 };
 
@@ -46,11 +47,21 @@ static uint64_t bound_ms(const struct lease *lease,
     return until_ms > now_ms ? until_ms - now_ms : 0;
 }
 
-static void promise(struct lease_name *row, uint32_t node, uint64_t until_ms)
+static void promise(struct lease_name *row, uint32_t node, uint64_t id,
+                    uint64_t until_ms)
 {
+    if (row->promised_to != node || row->promised_id < id)
+        row->promised_id = id;
     row->promised_to = node;
     if (row->promised_until_ms < until_ms)
         row->promised_until_ms = until_ms;
+}
+
+/* A release that a later request has overtaken is void. */
+static void end_promise(struct lease_name *row, uint32_t node, uint64_t id)
+{
+    if (row->promised_to == node && row->promised_id <= id)
+        row->promised_until_ms = 0;
 }
 
 static void begin_message(struct buf *message, uint8_t type, uint64_t id)
@@ -61,8 +72,8 @@ static void begin_message(struct buf *message, uint8_t type, uint64_t id)
     buf_u64(message, id);
 }
 
-static void on_asks(struct lease *lease, uint32_t sender, uint64_t id,
-                    struct cursor *cursor, uint64_t now_ms)
+static void on_request(struct lease *lease, uint32_t sender, uint8_t type,
+                       uint64_t id, struct cursor *cursor, uint64_t now_ms)
 {
     char name[LEASE_NAME_BYTES] = "";
     uint32_t ms = cursor_u32(cursor);
@@ -77,7 +88,14 @@ static void on_asks(struct lease *lease, uint32_t sender, uint64_t id,
     row = find(lease, name, now_ms);
     if (row == NULL || bound_ms(lease, row, sender, now_ms) > 0)
         return;
-    promise(row, sender, now_ms + ms);
+    if (type == RELEASES) {
+        end_promise(row, sender, id);
+        return;
+    }
+    /* The sender may have restarted since, and counts anew. */
+    if (row->promised_until_ms <= now_ms)
+        row->promised_id = 0;
+    promise(row, sender, id, now_ms + ms);
     begin_message(&message, AGREES, id);
     lease->calls.send(lease->calls.context, sender, message.data, message.len);
     buf_free(&message);
@@ -140,12 +158,12 @@ static void finish(const struct lease *lease, struct lease_name *row,
     lease->calls.answer(lease->calls.context, row->request, answer);
 }
 
-static void send_asks(const struct lease *lease, struct lease_name *row,
-                      const struct config *config, const struct config *done)
+static void send_request(const struct lease *lease, struct lease_name *row,
+                         const struct config *config, const struct config *done)
 {
     struct buf message = {0};
 
-    begin_message(&message, ASKS, row->id);
+    begin_message(&message, row->ms > 0 ? ASKS : RELEASES, row->id);
     buf_u32(&message, row->ms);
     buf_blob(&message, row->name, strlen(row->name));
     for (unsigned i = 0; i < config->count; i++) {
@@ -170,15 +188,15 @@ static void pursue(const struct lease *lease, struct lease_name *row,
         finish(lease, row, (struct lease_answer){.wait_ms = wait_ms});
     } else if (has_majority(lease, row, &newest) &&
                has_majority(lease, row, &committed)) {
-        promise(row, lease->self, now_ms + row->ms);
+        promise(row, lease->self, row->id, now_ms + row->ms);
         finish(lease, row,
                (struct lease_answer){
                    .granted = true,
                    .backed = is_backed(lease, row, &committed, now_ms)});
     } else if (now_ms - row->sent_ms >= LEASE_REPEAT_MS) {
         row->sent_ms = now_ms;
-        send_asks(lease, row, &committed, NULL);
-        send_asks(lease, row, &newest, &committed);
+        send_request(lease, row, &committed, NULL);
+        send_request(lease, row, &newest, &committed);
     }
 }
 
@@ -202,6 +220,23 @@ void lease_ask(struct lease *lease, uint64_t request, const char *name,
     row->sent_ms = 0;
 }
 
+void lease_release(struct lease *lease, const char *name, uint64_t now_ms)
+{
+    struct lease_name *row = find(lease, name, now_ms);
+    struct config newest, committed;
+
+    if (row == NULL)
+        return;
+    if (row->pending)
+        finish(lease, row, (struct lease_answer){.granted = false});
+    row->id = ++lease->last_id;
+    row->ms = 0;
+    end_promise(row, lease->self, row->id);
+    lease->calls.voters(lease->calls.context, &newest, &committed);
+    send_request(lease, row, &committed, NULL);
+    send_request(lease, row, &newest, &committed);
+}
+
 bool lease_hear(struct lease *lease, uint32_t sender, const uint8_t *bytes,
                 size_t len, uint64_t now_ms)
 {
@@ -214,8 +249,8 @@ bool lease_hear(struct lease *lease, uint32_t sender, const uint8_t *bytes,
 
     if (cursor.bad || version != WORD_VERSION || id == 0)
         return true;
-    if (type == ASKS)
-        on_asks(lease, sender, id, &cursor, now_ms);
+    if (type == ASKS || type == RELEASES)
+        on_request(lease, sender, type, id, &cursor, now_ms);
     for (size_t i = 0; type == AGREES && i < LEASE_NAMES; i++) {
         if (lease->names[i].id == id)
             *place_of(&lease->names[i], sender) =

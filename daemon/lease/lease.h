@@ -6,6 +6,7 @@
  *
  *      u8 'G' | u8 1 | u8 0 | u64 id | u32 ms | blob name      asks
  *      u8 'G' | u8 1 | u8 1 | u64 id                           agrees
+ *      u8 'G' | u8 1 | u8 2 | u64 id | u32 0 | blob name       releases the promises up to that request
  *
  *   A voter that disagrees says nothing, and is asked again every LEASE_REPEAT_MS. The
  *   asking node votes for itself last. So a node that alone misses the holder leaves no
@@ -54,7 +55,7 @@ struct lease_calls {
 struct lease_name {
     char name[LEASE_NAME_BYTES];
     uint32_t promised_to;
-    uint64_t promised_until_ms;
+    uint64_t promised_until_ms, promised_id;
     /* This node's last request. */
     bool pending;
     uint64_t id, request, asked_ms, sent_ms;
@@ -80,11 +81,15 @@ struct lease {
 void lease_ask(struct lease *lease, uint64_t request, const char *name,
                uint32_t ms, uint64_t now_ms);
 
+/* This node no longer relies on any grant of the name. A pending request is refused. A voter that
+ * misses the message, or is too old to know it, keeps its promise until that ends. */
+void lease_release(struct lease *lease, const char *name, uint64_t now_ms);
+
 /* Offers a message of another node. False: it is not about leases. */
 bool lease_hear(struct lease *lease, uint32_t sender, const uint8_t *bytes,
                 size_t len, uint64_t now_ms);
 
-/* Call it after the other two. Returns when to call it again; UINT64_MAX: not needed. */
+/* Call it after the others. Returns when to call it again; UINT64_MAX: not needed. */
 uint64_t lease_settle(struct lease *lease, uint64_t now_ms);
 
 #endif

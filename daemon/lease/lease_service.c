@@ -84,16 +84,21 @@ static void on_command(void *context, uint64_t request,
 
     if (argc != 4 || argv[2].len == 0 || argv[2].len >= sizeof name ||
         memchr(argv[2].data, 0, argv[2].len) != NULL ||
-        !session_number(&argv[3], &ms) || ms < LEASE_MIN_MS ||
+        !session_number(&argv[3], &ms) || (ms < LEASE_MIN_MS && ms != 0) ||
         ms > LEASE_MAX_MS) {
         buf_printf(reply,
                    "-ERR HOTWARM LEASE takes a name of 1 to %d bytes, and %d "
-                   "to %d milliseconds\r\n",
+                   "to %d milliseconds, or 0\r\n",
                    LEASE_NAME_BYTES - 1, LEASE_MIN_MS, LEASE_MAX_MS);
         return;
     }
     memcpy(name, argv[2].data, argv[2].len);
-    lease_ask(&service->lease, request, name, (uint32_t)ms, monotonic_ms());
+    if (ms == 0) {
+        lease_release(&service->lease, name, monotonic_ms());
+        on_answer(service, request, (struct lease_answer){.granted = false});
+    } else {
+        lease_ask(&service->lease, request, name, (uint32_t)ms, monotonic_ms());
+    }
     settle(service);
 }
 

@@ -1,7 +1,8 @@
 /* lease_service: serves leases (lease.h) on the control socket.
  *
  * WHAT
- *   HOTWARM LEASE NAME MS takes or renews a lease for this node. The reply is one of:
+ *   HOTWARM LEASE NAME MS takes or renews a lease for this node, or releases it if MS is 0.
+ *   The reply is one of:
  *
  *      +held backed    granted, and the other voters could back a successor
  *      +held           granted

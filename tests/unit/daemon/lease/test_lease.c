@@ -149,6 +149,32 @@ static void a_successor_waits_for_the_promises(void **state)
     assert_false(take(1).granted);
 }
 
+static void release(uint32_t id)
+{
+    nodes[id].holds_until_ms = 0;
+    lease_release(&nodes[id].lease, "db", now);
+}
+
+static void only_the_holder_releases_and_only_what_it_had(void **state)
+{
+    (void)state;
+    begin(3);
+    assert_true(take(1).granted);
+    release(2);
+    assert_false(take(2).granted);
+    assert_false(take(3).granted);
+    release(1);
+    ask(1, MS);
+    while (queued > 0)
+        deliver(queued - 1);
+    assert_true(nodes[1].answer.granted);
+    assert_false(take(2).granted);
+    release(1);
+    while (queued > 0)
+        deliver(0);
+    assert_true(take(2).granted);
+}
+
 static void one_node_that_misses_the_holder_changes_nothing(void **state)
 {
     (void)state;
@@ -208,6 +234,8 @@ static void never_two_holders(void **state)
                 nodes[id].cut = chance(3) == 0;
             else if (what < 30 && !nodes[id].asking)
                 ask(id, LEASE_MIN_MS + chance(600));
+            else if (what >= 30 && what < 36)
+                release(id);
             else if (what < 200)
                 lease_settle(&nodes[id].lease, now);
             else if (queued > 0)
@@ -235,6 +263,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_successor_waits_for_the_promises),
         cmocka_unit_test(one_node_that_misses_the_holder_changes_nothing),
+        cmocka_unit_test(only_the_holder_releases_and_only_what_it_had),
         cmocka_unit_test(two_voters_back_no_successor),
         cmocka_unit_test(a_restarted_voter_backs_nobody),
         cmocka_unit_test(never_two_holders),
