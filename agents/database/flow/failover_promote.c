@@ -87,6 +87,30 @@ bool failover_is_contested(struct failover *failover)
            is_contested(failover, &view);
 }
 
+/* The source of a fetch may have been promoted meanwhile. What came from it since then belongs to
+ * its term, and has not diverged. */
+static void join_promoted_source(struct failover *failover, uint64_t term,
+                                 const struct record_node *source)
+{
+    struct record old, record;
+    struct record_node *own;
+
+    do {
+        if (failover_read_record(failover, &old) != 0 || old.term != term + 1 ||
+            strcmp(old.primary, source->name) != 0 ||
+            !position_has(&old.base, &source->position))
+            return;
+        record = old;
+        own = record_find(&record, failover->self);
+        if (own == NULL || !own->member || own->empty || own->unverified ||
+            own->copies > 0)
+            return;
+        own->term = record.term;
+        own->final = false;
+    } while (failover_write_record(failover, STATE_ON_JOIN, &old, &record) ==
+             EAGAIN);
+}
+
 /* After a failure, the next decision chooses another source. */
 static enum failover_result fetch(struct failover *failover,
                                   const struct record *record,
@@ -96,6 +120,7 @@ static enum failover_result fetch(struct failover *failover,
     int rc = failover->driver->fetch(failover->driver_context, decision->node,
                                      &decision->until);
 
+    join_promoted_source(failover, record->term, node);
     if (rc == EINPROGRESS)
         return failover_wait_for(failover, decision);
     if (rc == EBUSY)
