@@ -60,6 +60,7 @@ tests_database_model_SOURCES = \
 	tests/database/cluster.c tests/database/cluster.h \
 	tests/database/model.c \
 	tests/database/residents.c tests/database/residents.h \
+	tests/database/half_faults.c tests/database/half_faults.h \
 	tests/database/rules.c tests/database/rules.h \
 	tests/database/servers.c tests/database/servers.h
 tests_database_model_LDADD = $(agent_libs)
@@ -186,6 +187,7 @@ cluster_files = \
 	tests/cluster/database-restart \
 	tests/cluster/fast \
 	tests/cluster/fast-upgrade \
+	tests/cluster/serving \
 	tests/cluster/database-roles \
 	tests/cluster/database-upgrade \
 	tests/cluster/databases \

@@ -314,7 +314,7 @@ static void begin(struct machine *node, enum job job)
 
 static void go_on(struct machine *node)
 {
-    if (node->job == JOB_NONE)
+    if (node->job == JOB_NONE || node->hangs)
         return;
     current = node;
     swapcontext(&scheduler, &node->context);
@@ -467,7 +467,7 @@ static void pacemaker(struct machine *node)
 {
     const struct machine *primary = cluster_promoted();
 
-    if (!node->server->up)
+    if (!node->server->up || cluster.between_monitors)
         return;
     if (!is_quorate() || node->server->side != 0) {
         manage_alone(node);
@@ -723,7 +723,7 @@ void cluster_reset(uint64_t seed)
     servers_reset(2 + model_chance(NODES - 1), model_chance(3));
     residents_reset();
     cluster.chosen = NULL;
-    cluster.fast = cluster.fencing = false;
+    cluster.fast = cluster.fencing = cluster.between_monitors = false;
     cluster.faults = cluster.group_is_away = false;
     cluster.marks = seed % 4 == 0;
     cluster.forgets = seed % 5 == 1;
@@ -752,9 +752,11 @@ void cluster_end_faults(void)
     cluster.policy.nofailover = cluster.policy.nosync = cluster.policy.leaving =
         NULL;
     cluster.faults = cluster.group_is_away = cluster.fencing = false;
+    cluster.between_monitors = false;
     for (unsigned i = 0; i < servers_count; i++) {
         servers[i].up = true;
         servers[i].busy = nodes[i].unwanted = false;
+        nodes[i].stalled = nodes[i].hangs = false;
         cluster_cut_off(&nodes[i], false);
         servers[i].side = 0;
     }

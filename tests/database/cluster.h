@@ -45,6 +45,8 @@ struct machine {
     bool unwanted;   /* a constraint forbids its promotion */
     bool disabled;   /* or that it runs */
     unsigned paused; /* for so many of its steps */
+    bool stalled;    /* its pulse says that it cannot serve */
+    bool hangs;      /* and no action there gets any further */
     bool witness;    /* it cannot have the database */
     bool degraded;   /* its last monitor said so */
     unsigned failed; /* actions */
@@ -67,8 +69,9 @@ struct cluster {
     bool fast; /* the resident processes run */
     bool
         fencing; /* Pacemaker waits for the fence device, and promotes nobody */
-    bool forgets; /* faults also make Pacemaker forget a role */
-    bool marks;   /* faults also change marks, and announce stops */
+    bool between_monitors; /* Pacemaker begins no action */
+    bool forgets;          /* faults also make Pacemaker forget a role */
+    bool marks;            /* faults also change marks, and announce stops */
     char question[DECISION_WHY_BYTES]; /* what a promoted node asks of people */
 };
 extern struct cluster cluster;

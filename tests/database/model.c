@@ -12,6 +12,7 @@
 
 #include "agents/database/rules/override.h"
 #include "tests/database/cluster.h"
+#include "tests/database/half_faults.h"
 #include "tests/database/rules.h"
 
 enum { STEPS = 3000 };
@@ -162,6 +163,8 @@ static void play_false_alarms(void)
     cluster.faults = true;
     for (int i = 0; i < 10; i++) {
         cluster.fencing = model_chance(2) == 0;
+        cluster.nodes[model_chance(servers_count)].stalled =
+            model_chance(4) == 0;
         cluster_steps(STEPS / 10);
         if (is_ahead() && model_chance(2) == 0)
             restart_slowly(
@@ -172,9 +175,25 @@ static void play_false_alarms(void)
     cluster_end_faults();
 }
 
+static const char *play_half_fault(void)
+{
+    const char *broken;
+
+    if (!cluster_await(is_leased))
+        return "the primary gets no lease";
+    broken = half_faults_try(model_chance(1000));
+    cluster_end_faults();
+    return broken != NULL || becomes_well_with_people()
+               ? broken
+               : "not all is well after a stall";
+}
+
 static const char *play_fast(void)
 {
     const char *broken = servers_count > 2 ? go_ahead() : NULL;
+
+    if (broken == NULL && servers_count > 2)
+        broken = play_half_fault();
 
     for (int i = 0; i < 3 && broken == NULL; i++) {
         play_false_alarms();

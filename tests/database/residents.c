@@ -102,6 +102,11 @@ static bool admits_clients(const struct resident *resident)
            resident->now_ms < resident->filter.open_until_ms;
 }
 
+bool residents_admit_clients(const struct machine *node)
+{
+    return admits_clients(resident_of(node));
+}
+
 static void start_step(struct resident *resident, uint64_t facts)
 {
     if (resident->step != NO_STEP)
@@ -112,7 +117,7 @@ static void start_step(struct resident *resident, uint64_t facts)
                                 .wanted = true,
                                 .backed = (facts & STEP_BACKED) != 0,
                                 .guarded = (facts & STEP_GUARDED) != 0,
-                                .taken = (facts & STEP_TAKEN) != 0};
+                                .vacant = (facts & STEP_VACANT) != 0};
 }
 
 static void perform(const struct machine *node, struct resident_effect effect,
@@ -135,6 +140,13 @@ static void perform(const struct machine *node, struct resident_effect effect,
         break;
     case RESIDENT_END_RENEWAL:
         answer->kind = RESIDENT_ON_RENEWED;
+        break;
+    case RESIDENT_CLOSE_FILTER:
+        resident->filter.open_until_ms = 0;
+        break;
+    case RESIDENT_RELEASE_LEASE:
+        if (holder == node && !model_is_unlucky(4))
+            holder = NULL;
         break;
     case RESIDENT_REMOVE_FILTER:
         memset(&resident->filter, 0, sizeof resident->filter);
@@ -166,6 +178,7 @@ static void feed(const struct machine *node, struct resident_event event)
         enum resident_state before = resident->core.state;
 
         event.now_ms = resident->now_ms;
+        event.unfit = node->stalled;
         event.filter = (struct resident_filter){
             .enforced = resident->filter.enforced, .works = true};
         resident_core_step(&resident->core, &event, &effects);
@@ -227,7 +240,7 @@ static void tend_step(const struct machine *node)
     if (resident->step == STEP_HAS_TURN && node->job != JOB_STEP) {
         end_step(node);
     } else if (resident->step == STEP_AWAITS_TURN && node->job != JOB_NONE &&
-               node->job != JOB_STEP && !resident->lease.taken &&
+               node->job != JOB_STEP && !resident->lease.vacant &&
                model_is_unlucky(2)) {
         say(node, (struct step_order){.again = true});
         end_step(node);
@@ -240,7 +253,7 @@ static void interrupt_step(struct machine *node)
     struct resident *resident = resident_of(node);
 
     if (resident->interrupted && node->job == JOB_STEP && !node->promoted &&
-        !resident->lease.taken && !cluster.record.ending &&
+        !resident->lease.vacant && !cluster.record.ending &&
         !record_is_primary(&cluster.record, node->server->name)) {
         model_say("%s: the step is interrupted", node->server->name);
         node->job = JOB_NONE;
@@ -293,7 +306,7 @@ static void plan_move(struct machine *node)
 static bool is_slow(const struct resident *resident)
 {
     return cluster.faults &&
-           model_chance(16) < (resident->lease.taken ? 14 : 4);
+           model_chance(16) < (resident->lease.vacant ? 14 : 4);
 }
 
 bool residents_tend(struct machine *node)
@@ -324,9 +337,26 @@ bool residents_tend(struct machine *node)
 
 /* --- a step --- */
 
-static bool take_again(void *context)
+static bool can_serve(void *context, const char *primary)
+{
+    const struct machine *node = context;
+
+    (void)primary;
+    model_others();
+    return !node->stalled;
+}
+
+static bool is_stalled(void *context, const char *name)
+{
+    (void)context;
+    return cluster.nodes[servers_find(name)].stalled;
+}
+
+static bool take_again(void *context, bool whole)
 {
     bool held;
+
+    (void)whole;
 
     model_others();
     held = take(context);
@@ -361,6 +391,8 @@ enum failover_result residents_step(struct machine *node)
 
     resident->step = STEP_HAS_TURN;
     resident->lease.has_role = resident->has_role;
+    resident->lease.can_serve = can_serve;
+    resident->lease.is_stalled = is_stalled;
     resident->lease.take = take_again;
     resident->lease.assume_role = assume_role;
     resident->lease.pause = pause_for_others;

@@ -35,4 +35,6 @@ void residents_check(void);
 /* At the beginning of a demotion. True: that is complete. */
 bool residents_hand_over(struct machine *node);
 
+bool residents_admit_clients(const struct machine *node);
+
 #endif

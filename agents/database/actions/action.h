@@ -31,7 +31,9 @@ struct action {
     unsigned own_id;                  /* 0: not known */
     char online[ACTION_ONLINE_BYTES]; /* node ids, with a space around each */
     unsigned departed_id; /* a node that has left Corosync, and was silent */
-    bool degraded;        /* the primary lacks redundancy */
+    /* In a step: the ocf_now_ms at which the local voter last backed another node; else 0. */
+    uint64_t heard_ms;
+    bool degraded;              /* the primary lacks redundancy */
     char mute[PROGRAM_WHY_MAX]; /* why agent_port does not work */
     char trouble[DRIVER_TROUBLE_BYTES];
     char leaving[LEAVING_BYTES];

@@ -308,6 +308,17 @@ bool guard_open(struct guard *guard, const char *scope)
     return true;
 }
 
+bool guard_close(struct guard *guard)
+{
+    struct batch batch = {.len = 0};
+
+    for (unsigned i = 0; i < TIMERS; i++) {
+        change_set(guard, &batch, NFT_MSG_DELSETELEM, "granted", 0);
+        guard->timer = (guard->timer + 1) % TIMERS;
+    }
+    return !guard->exists || commit(guard, &batch);
+}
+
 void guard_remove(struct guard *guard)
 {
     struct buf commands = {0};

@@ -50,6 +50,9 @@ bool guard_arm(struct guard *guard, uint64_t ms);
 /* `scope`: ports and addresses, with spaces between them. */
 bool guard_open(struct guard *guard, const char *scope);
 
+/* Ends both timers now. */
+bool guard_close(struct guard *guard);
+
 /* Also tables that were loaded with a saved ruleset. */
 void guard_remove(struct guard *guard);
 

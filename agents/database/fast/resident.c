@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -22,11 +23,15 @@
 #include "agents/database/fast/priority.h"
 #include "agents/database/fast/resident_core.h"
 #include "agents/database/flow/record_store.h"
+#include "agents/database/pulse/pulse.h"
 #include "agents/database/support/run_dir.h"
 #include "lib/buf.h"
 #include "lib/ctl.h"
 
 enum { RECONNECT_MS = 1000, CONNECT_MS = 100 };
+
+/* On the record's channel. */
+#define VACANT "vacant"
 
 enum source { EVENTS, SIGNALS, CIB, ADDRESSES, SERVER, STEP, ASSESS, SOURCES };
 
@@ -35,7 +40,7 @@ struct resident {
     struct resident_core core;
     char callback[PATH_MAX];
     struct pollfd fds[SOURCES];
-    struct ctl *events, *control, *reader;
+    struct ctl *events, *control, *request;
     struct guard guard;
     uint64_t wake_ms, reconnect_ms;
     pid_t step;
@@ -48,9 +53,10 @@ static void close_source(struct resident *resident, enum source source)
     resident->fds[source].fd = -1;
 }
 
-/* Connects to the replica group, and sends a command with the record's key. Nobody waits for
- * the reply. NULL: the group does not run. */
-static struct ctl *send_with_key(const struct ocf *ocf, const char *command)
+/* Connects to the replica group, and sends a command with the record's key, and `value` unless
+ * that is NULL. Nobody waits for the reply. NULL: the group does not run. */
+static struct ctl *send_with_key(const struct ocf *ocf, const char *command,
+                                 const char *value)
 {
     char path[PATH_MAX], key[PATH_MAX];
     struct buf text = {0};
@@ -61,8 +67,11 @@ static struct ctl *send_with_key(const struct ocf *ocf, const char *command)
     snprintf(key, sizeof key, RECORD_KEY, ocf_instance(ocf));
     if (ctl_open(&ctl, path, ocf_now_ms() + CONNECT_MS) != 0)
         return NULL;
-    buf_printf(&text, "*2\r\n$%zu\r\n%s\r\n$%zu\r\n%s\r\n", strlen(command),
-               command, strlen(key), key);
+    buf_printf(&text, "*%d\r\n$%zu\r\n%s\r\n$%zu\r\n%s\r\n",
+               value != NULL ? 3 : 2, strlen(command), command, strlen(key),
+               key);
+    if (value != NULL)
+        buf_printf(&text, "$%zu\r\n%s\r\n", strlen(value), value);
     /* Each renewal passes through the voters. */
     priority_offer(ctl_socket(ctl));
     send(ctl_socket(ctl), text.data, text.len, MSG_NOSIGNAL);
@@ -91,8 +100,8 @@ static bool start_step(struct resident *resident, unsigned facts)
 {
     char variable[GUARD_WHY_BYTES + 64];
 
-    snprintf(variable, sizeof variable, STEP_FACTS "=%u %s", facts,
-             resident->guard.why);
+    snprintf(variable, sizeof variable, STEP_FACTS "=%u %" PRIu64 " %s", facts,
+             resident->core.lease.heard_ms, resident->guard.why);
     resident->step = start_job(resident, STEP, "step", variable);
     return resident->step != 0;
 }
@@ -124,6 +133,13 @@ static void perform(struct resident *resident, struct resident_effect effect,
     case RESIDENT_END_RENEWAL:
         answer->kind = RESIDENT_ON_RENEWED;
         break;
+    case RESIDENT_CLOSE_FILTER:
+        guard_close(guard);
+        break;
+    case RESIDENT_RELEASE_LEASE:
+        if (!guard->enforced || guard->why[0] == '\0')
+            step_ask_lease(resident->ocf, &resident->control, 0);
+        break;
     case RESIDENT_REMOVE_FILTER:
         guard_remove(guard);
         break;
@@ -132,8 +148,15 @@ static void perform(struct resident *resident, struct resident_effect effect,
             guard_remove(guard);
         break;
     case RESIDENT_READ_RECORD:
-        ctl_close(resident->reader);
-        resident->reader = send_with_key(resident->ocf, "GET");
+        ctl_close(resident->request);
+        resident->request = send_with_key(resident->ocf, "GET", NULL);
+        break;
+    case RESIDENT_ANNOUNCE_VACANCY:
+        ctl_close(resident->request);
+        resident->request = send_with_key(resident->ocf, "PUBLISH", VACANT);
+        break;
+    case RESIDENT_HASTEN_PULSE:
+        pulse_hasten(resident->ocf);
         break;
     case RESIDENT_START_STEP:
         if (!start_step(resident, (unsigned)effect.value))
@@ -167,6 +190,8 @@ static void feed(struct resident *resident, struct resident_event event)
 
     while (event.kind != RESIDENT_ON_NOTHING) {
         event.now_ms = ocf_now_ms();
+        event.unfit =
+            event.kind == RESIDENT_ON_TICK && pulse_look(resident->ocf).unfit;
         event.filter.enforced = resident->guard.enforced;
         event.filter.works = resident->guard.why[0] == '\0';
         resident_core_step(&resident->core, &event, &effects);
@@ -226,7 +251,7 @@ static void reconnect(struct resident *resident)
 {
     resident->reconnect_ms = ocf_now_ms() + RECONNECT_MS;
     if (resident->events == NULL)
-        resident->events = send_with_key(resident->ocf, "SUBSCRIBE");
+        resident->events = send_with_key(resident->ocf, "SUBSCRIBE", NULL);
     if (resident->events != NULL)
         resident->fds[EVENTS].fd = ctl_socket(resident->events);
     if (resident->fds[CIB].fd < 0)
@@ -247,11 +272,13 @@ static void on_event(struct resident *resident)
     if (len > 0 &&
         announces(bytes, (size_t)len, "\n" RECORD_STORE_ENDING "\r")) {
         tell(resident, RESIDENT_ON_ENDING);
+    } else if (len > 0 &&
+               announces(bytes, (size_t)len, "\n" RECORD_STORE_CHANGED "\r")) {
+        tell(resident, RESIDENT_ON_RECORD);
     } else if (len > 0 && bytes[0] != '-') {
-        tell(resident,
-             announces(bytes, (size_t)len, "\n" RECORD_STORE_CHANGED "\r")
-                 ? RESIDENT_ON_RECORD
-                 : RESIDENT_ON_WAKE);
+        tell(resident, announces(bytes, (size_t)len, "\n" VACANT "\r")
+                           ? RESIDENT_ON_VACANCY
+                           : RESIDENT_ON_WAKE);
     } else if (len >= 0 || errno != EAGAIN) {
         ctl_close(resident->events);
         resident->events = NULL;

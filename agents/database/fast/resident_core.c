@@ -4,11 +4,12 @@
 
 enum {
     RENEWALS = 4,       /* within one lease */
-    RANK_MS = 150,      /* each candidate leaves the lease to a better one */
+    OFFER_LEASES = 2,   /* how long an offer stands */
     TICK_MS = 12,       /* the kernel rounds a timer up to its next tick */
     AGAIN_MS = 100,     /* between steps; doubles while they ask for more */
     SETTLED_MS = 1000,  /* the same between assessments */
     UNRANKED_MS = 8000, /* its limit, while a standby is no candidate */
+    OFFERS_MS = 8000,   /* the longest time between two offers */
     FOLLOW_MS = 250,
     GIVE_UP_MS = 1000, /* after a lapse */
     IDLE_MS = 60000
@@ -55,6 +56,7 @@ enum cause {
     GRANTED,
     REFUSED,
     EXPIRED,
+    UNFIT,     /* it cannot serve, and it is time to offer the lease */
     ABANDONED, /* refused for GIVE_UP_MS after that, in maintenance mode */
     CAUSES
 };
@@ -62,7 +64,7 @@ enum cause {
 typedef void action(const struct turn *turn);
 static action stand_down, stop_renewing, remove_filter, ask_if_candidate, ask,
     arm_and_ask, take_over, await_vacancy, begin_lease, extend_lease,
-    admit_clients, ask_again, lose_backing, lapse;
+    admit_clients, ask_again, lose_backing, lapse, offer, give_up;
 
 /* A cause that has no row in a state changes nothing. */
 /* clang-format off */
@@ -105,8 +107,12 @@ static const struct transition {
     {PROBES | HOLDS,      REFUSED,     SAME,               ask_again},
     {PROBING | ACQUIRING, ABANDONED,   RESIDENT_IDLE,      stand_down},
 
-    /* A primary that has a successor. Its filter stays, and closes with the lease. */
-    {ANY,                 TOLD_BARRED, RESIDENT_BARRED,    stop_renewing},
+    /* A primary that cannot serve. If no standby can either, it gets the lease back. */
+    {VERIFYING | SERVING, UNFIT,       RESIDENT_ACQUIRING, offer},
+
+    /* A primary that has a successor, or no server. Its filter stays. */
+    {LEASED,              TOLD_BARRED, RESIDENT_BARRED,    give_up},
+    {UNLEASED,            TOLD_BARRED, RESIDENT_BARRED,    stop_renewing},
 };
 /* clang-format on */
 
@@ -187,6 +193,31 @@ static void stand_down(const struct turn *turn)
     remove_filter(turn);
 }
 
+static void vacate(const struct turn *turn)
+{
+    emit(turn, RESIDENT_CLOSE_FILTER, 0);
+    emit(turn, RESIDENT_RELEASE_LEASE, 0);
+    emit(turn, RESIDENT_ANNOUNCE_VACANCY, 0);
+}
+
+static void give_up(const struct turn *turn)
+{
+    stop_renewing(turn);
+    vacate(turn);
+}
+
+/* Whatever the node still answers waits during an offer, so they become rarer. */
+static void offer(const struct turn *turn)
+{
+    struct resident_core *core = turn->core;
+
+    vacate(turn);
+    core->lease.due_ms = core->lease.valid_until_ms =
+        turn->now_ms + OFFER_LEASES * core->order.lease_ms;
+    core->offer.due_ms = core->lease.due_ms + core->offer.pause_ms;
+    core->offer.pause_ms = earlier(2 * core->offer.pause_ms, OFFERS_MS);
+}
+
 static void ask(const struct turn *turn)
 {
     turn->core->lease.asked_ms = turn->now_ms;
@@ -206,9 +237,13 @@ static void arm_and_ask(const struct turn *turn)
     ask(turn);
 }
 
+/* Each candidate leaves a better one the time to examine itself. */
 static uint64_t own_turn_ms(const struct turn *turn)
 {
-    return turn->now_ms + (uint64_t)turn->core->simulation.rank * RANK_MS;
+    const struct resident_core *core = turn->core;
+
+    return turn->now_ms +
+           (uint64_t)core->simulation.rank * (core->order.lease_ms * 3 / 8);
 }
 
 /* The local voter answers at once while it backs the primary, and says for how long. An idle
@@ -220,20 +255,25 @@ static void await_vacancy(const struct turn *turn)
     uint64_t ms = core->order.lease_ms, wait_ms = turn->event->grant.wait_ms;
     uint64_t overdue_ms = ms - ms / RENEWALS - ms / 20;
 
+    if (wait_ms > 0 && wait_ms <= ms)
+        core->lease.heard_ms = turn->now_ms + wait_ms - ms;
     if (wait_ms > overdue_ms) {
         core->lease.due_ms = turn->now_ms + wait_ms - overdue_ms;
     } else {
         emit(turn, RESIDENT_READ_RECORD, 0);
+        emit(turn, RESIDENT_HASTEN_PULSE, 0);
         core->lease.due_ms = own_turn_ms(turn) + wait_ms;
     }
 }
 
-/* The step claims the succession in the record, and promotes the server. */
+/* The grant only shows that the lease is vacant. The step takes it if the node can serve, and
+ * until then it is free for the others. */
 static void take_over(const struct turn *turn)
 {
     struct resident_core *core = turn->core;
 
-    core->facts |= STEP_TAKEN;
+    emit(turn, RESIDENT_RELEASE_LEASE, 0);
+    core->facts |= STEP_VACANT;
     core->lease.due_ms = own_turn_ms(turn) + 2 * core->order.lease_ms;
     want_step(turn);
 }
@@ -276,7 +316,10 @@ static bool has_given_up(const struct turn *turn)
 /* The record may still be writable, through Corosync, so a step can suspend the lease. */
 static void ask_again(const struct turn *turn)
 {
-    turn->core->lease.due_ms = turn->now_ms + turn->event->grant.wait_ms;
+    /* The holder may release it. */
+    turn->core->lease.due_ms =
+        turn->now_ms + earlier(turn->event->grant.wait_ms,
+                               turn->core->order.lease_ms / RENEWALS);
     if (has_given_up(turn))
         note_backing(turn, false);
 }
@@ -307,11 +350,11 @@ static void check_expiry(const struct turn *turn)
         fire(turn, EXPIRED);
 }
 
-/* The running step does not know of the lease that this node has won. */
+/* The running step does not know that the lease is vacant. */
 static bool is_step_outdated(const struct resident_core *core)
 {
     return core->step.phase != RESIDENT_WAITS &&
-           (core->facts & ~core->last_step.facts & STEP_TAKEN) != 0;
+           (core->facts & ~core->last_step.facts & STEP_VACANT) != 0;
 }
 
 static uint64_t start_ms(const struct resident_job *job)
@@ -350,7 +393,7 @@ static void start_step(const struct turn *turn)
                             (core->simulation.rank < 0 ? STEP_UNRANKED : 0U);
     core->last_step.covered = is_in(core->state, LEASED);
     core->last_step.ending = false;
-    core->facts &= ~(unsigned)STEP_TAKEN;
+    core->facts &= ~(unsigned)STEP_VACANT;
     start_job(turn, &core->step, RESIDENT_START_STEP, core->last_step.facts);
 }
 
@@ -381,7 +424,7 @@ static void plan_next_step(const struct turn *turn)
         core->step.pause_ms = AGAIN_MS;
     /* Its own changes of the record would start the next step while commits wait for the standby. */
     if (order->followed && !core->last_step.followed &&
-        !core->last_step.ending && (core->facts & STEP_TAKEN) == 0)
+        !core->last_step.ending && (core->facts & STEP_VACANT) == 0)
         core->step.due_ms = turn->now_ms + FOLLOW_MS;
     if (answered)
         core->last_step.followed = order->followed;
@@ -390,11 +433,30 @@ static void plan_next_step(const struct turn *turn)
 
 /* --- events --- */
 
+static void note_fitness(const struct turn *turn)
+{
+    struct resident_core *core = turn->core;
+
+    if (core->unfit != turn->event->unfit) {
+        core->unfit = turn->event->unfit;
+        core->offer.due_ms = 0;
+        core->offer.pause_ms = SETTLED_MS;
+        if (!core->unfit) {
+            core->lease.due_ms = 0;
+            want_step(turn);
+        }
+    }
+    if (core->unfit && core->simulation.managed &&
+        core->offer.due_ms <= turn->now_ms)
+        fire(turn, UNFIT);
+}
+
 /* Without failover=fast, the process stays until the record no longer relies on the filter. */
 static void on_tick(const struct turn *turn)
 {
     struct resident_core *core = turn->core;
 
+    note_fitness(turn);
     if (!core->order.wanted && core->order.final &&
         core->step.phase == RESIDENT_WAITS && !turn->event->filter.enforced) {
         emit(turn, RESIDENT_EXIT, 0);
@@ -448,9 +510,9 @@ static void on_order(const struct turn *turn)
                    : (enum cause)order.order);
     if (core->state != before)
         core->lease.due_ms = 0;
-    /* A lease that was won in an earlier term says nothing about this term's primary. */
-    if (order.term != core->order.term && (core->facts & STEP_TAKEN) != 0) {
-        core->facts &= ~(unsigned)STEP_TAKEN;
+    /* A lease that was vacant in an earlier term says nothing about this term's primary. */
+    if (order.term != core->order.term && (core->facts & STEP_VACANT) != 0) {
+        core->facts &= ~(unsigned)STEP_VACANT;
         core->lease.due_ms = 0;
     }
     if (order.term != core->order.term ||
@@ -510,6 +572,15 @@ static void on_ending(const struct turn *turn)
     want_step(turn);
 }
 
+static void on_vacancy(const struct turn *turn)
+{
+    if (turn->core->state != RESIDENT_WATCHING ||
+        turn->core->simulation.rank < 0)
+        return;
+    emit(turn, RESIDENT_HASTEN_PULSE, 0);
+    turn->core->lease.due_ms = own_turn_ms(turn);
+}
+
 static void on_cib(const struct turn *turn)
 {
     struct resident_job *job = &turn->core->assessment;
@@ -542,6 +613,7 @@ void resident_core_step(struct resident_core *core,
         [RESIDENT_ON_ASSESSMENT_END] = on_assessment_end,
         [RESIDENT_ON_RECORD] = on_record,
         [RESIDENT_ON_ENDING] = on_ending,
+        [RESIDENT_ON_VACANCY] = on_vacancy,
         [RESIDENT_ON_CIB] = on_cib,
         [RESIDENT_ON_WAKE] = want_step};
     const struct turn turn = {core, event, effects, event->now_ms};
@@ -549,8 +621,10 @@ void resident_core_step(struct resident_core *core,
     *effects = (struct resident_effects){.scope = core->order.scope};
     handlers[event->kind](&turn);
     /* A step that has only just begun ignores an interruption, so that is repeated. */
-    effects->wake_ms = earlier(
-        earlier(core->lease.due_ms,
-                turn.now_ms + (is_step_outdated(core) ? TICK_MS : IDLE_MS)),
-        earlier(start_ms(&core->step), start_ms(&core->assessment)));
+    effects->wake_ms =
+        earlier(earlier(core->lease.due_ms,
+                        turn.now_ms + (is_step_outdated(core) ? TICK_MS
+                                       : core->unfit          ? AGAIN_MS
+                                                              : IDLE_MS)),
+                earlier(start_ms(&core->step), start_ms(&core->assessment)));
 }

@@ -14,6 +14,7 @@
  *   The filter admits clients only under a lease that has not lapsed since before a step read
  *   in the record that this node is the primary.
  *   The filter's timer starts before the lease is asked for, and is shorter than the lease.
+ *   The filter closes before the lease is released.
  *   At most one step runs, and no renewal waits for it.
  *
  * NOT HERE
@@ -52,14 +53,16 @@ struct resident_event {
         RESIDENT_ON_STEP_END,
         RESIDENT_ON_ASSESSMENT, /* simulation */
         RESIDENT_ON_ASSESSMENT_END,
-        RESIDENT_ON_RECORD, /* it has changed, and its term is not ending */
-        RESIDENT_ON_ENDING, /* it has changed, and its term is ending */
-        RESIDENT_ON_CIB,    /* Pacemaker's configuration has changed */
-        RESIDENT_ON_WAKE,   /* anything else that a step must look at */
+        RESIDENT_ON_RECORD,  /* it has changed, and its term is not ending */
+        RESIDENT_ON_ENDING,  /* it has changed, and its term is ending */
+        RESIDENT_ON_VACANCY, /* the primary has released the lease */
+        RESIDENT_ON_CIB,     /* Pacemaker's configuration has changed */
+        RESIDENT_ON_WAKE,    /* anything else that a step must look at */
         RESIDENT_EVENTS
     } kind;
     uint64_t now_ms;               /* in every event */
     struct resident_filter filter; /* likewise */
+    bool unfit; /* in a tick: the node cannot serve (pulse.h) */
     struct step_grant grant;
     bool armed; /* RESIDENT_ARM_FILTER has succeeded */
     const struct step_order *order;
@@ -76,9 +79,13 @@ struct resident_effects {
             RESIDENT_ASK_LEASE,   /* value: ms. Answer: RESIDENT_ON_GRANT */
             RESIDENT_OPEN_FILTER, /* scope */
             RESIDENT_END_RENEWAL, /* Answer: RESIDENT_ON_RENEWED */
+            RESIDENT_CLOSE_FILTER,
+            RESIDENT_RELEASE_LEASE, /* unless the filter has failed */
+            RESIDENT_ANNOUNCE_VACANCY,
             RESIDENT_REMOVE_FILTER,
-            RESIDENT_TEST_FILTER, /* finds out whether it works again */
-            RESIDENT_READ_RECORD, /* so that the group misses its leader */
+            RESIDENT_TEST_FILTER,  /* finds out whether it works again */
+            RESIDENT_READ_RECORD,  /* so that the group misses its leader */
+            RESIDENT_HASTEN_PULSE, /* so that a claim need not wait for it */
             /* If these two cannot start, the answer is their end. */
             RESIDENT_START_STEP, /* value: enum step_fact */
             RESIDENT_START_ASSESSMENT,
@@ -106,10 +113,15 @@ struct resident_core {
     struct simulation simulation;
     struct {
         uint64_t due_ms, asked_ms, valid_until_ms;
+        uint64_t heard_ms; /* when the local voter last backed another node */
         struct resident_filter filter; /* before it was asked for */
     } lease;
+    bool unfit;
+    struct {
+        uint64_t due_ms, pause_ms;
+    } offer; /* of the lease, while `unfit` */
     unsigned
-        facts; /* for the next step: STEP_BACKED, STEP_TAKEN, STEP_LAPSED */
+        facts; /* for the next step: STEP_BACKED, STEP_VACANT, STEP_LAPSED */
     struct resident_job step, assessment;
     struct {
         unsigned facts;

@@ -14,6 +14,7 @@
 #include "agents/database/fast/priority.h"
 #include "agents/database/fast/simulation.h"
 #include "agents/database/fast/turn.h"
+#include "agents/database/pulse/pulse.h"
 #include "agents/database/report/events.h"
 #include "agents/database/rules/state.h"
 #include "agents/database/support/run_dir.h"
@@ -23,6 +24,7 @@ enum {
     PROGRESS_MS = 2000, /* for work that the next step or monitor continues */
     RECORD_MS = 10000,
     OTHERS_MS = 1000,   /* for the other standbys to close */
+    EXAMINE_MS = 2000,  /* for a claimant's own server, disks and backlog */
     TURN_MS = 250,      /* for an action of Pacemaker to end */
     HEALTH_MS = 150000, /* until the next step at least */
     LINGER_MS = 300,    /* for the successor to begin its term */
@@ -42,7 +44,9 @@ struct step {
     unsigned facts;
     const char *guard_trouble;
     uint64_t others_until_ms, linger_until_ms;
+    struct ctl *control;
     bool took_lease;
+    bool relieves; /* a primary that has stalled */
 };
 
 /* --- the lease --- */
@@ -73,24 +77,61 @@ struct step_grant step_ask_lease(const struct ocf *ocf, struct ctl **ctl,
     return grant;
 }
 
-static bool take_lease(void *context)
+static bool take_lease(void *context, bool whole)
 {
     struct step *step = context;
-    struct ctl *ctl = NULL;
-    uint64_t until_ms = ocf_now_ms() + LEASE_MAX_MS;
-    struct step_grant grant;
+    const struct ocf *ocf = step->action.ocf;
 
-    while (
-        !(grant = step_ask_lease(step->action.ocf, &ctl, LEASE_MIN_MS)).held &&
-        ocf_now_ms() + grant.wait_ms < until_ms)
-        poll(NULL, 0, (int)grant.wait_ms);
-    ctl_close(ctl);
-    if (grant.held)
-        ocf_log(step->action.ocf, LOG_WARNING,
+    step->took_lease =
+        step_ask_lease(ocf, &step->control,
+                       whole ? (uint64_t)ocf_number(ocf, DATABASE_LEASE)
+                             : LEASE_MIN_MS)
+            .held;
+    if (step->took_lease && !whole)
+        ocf_log(ocf, LOG_WARNING,
                 "the primary's lease has ended: taking over ahead of "
                 "Pacemaker");
-    step->took_lease = grant.held;
-    return grant.held;
+    return step->took_lease;
+}
+
+static bool is_stalled(void *context, const char *node)
+{
+    struct step *step = context;
+
+    return pulse_is_noted(&step->action.store, node);
+}
+
+/* Why this node does not take the lease; NULL: it does. */
+static const char *find_obstacle(struct step *step, const char *primary)
+{
+    struct action *action = &step->action;
+    const struct failover *failover = &action->failover;
+    struct pulse_view pulse = pulse_look(action->ocf);
+    uint64_t until_ms = ocf_now_ms() + EXAMINE_MS;
+    bool succeeds = strcmp(primary, action->self) != 0;
+
+    step->relieves = succeeds && is_stalled(step, primary);
+    if (step->relieves && pulse.recovering)
+        return "this node has had a fault at the same time as the primary";
+    if (step->relieves && !pulse_may_move(&action->store))
+        return "too many primaries have stalled lately";
+    if (pulse.fault != PULSE_WELL || !pulse_confirm(action->ocf, until_ms))
+        return "its server, disk or link does not answer";
+    if (succeeds && failover->driver->has_applied != NULL &&
+        !failover->driver->has_applied(failover->driver_context, until_ms))
+        return "it is still applying what it has received";
+    return NULL;
+}
+
+static bool can_serve(void *context, const char *primary)
+{
+    struct step *step = context;
+    const char *why = find_obstacle(step, primary);
+
+    if (why != NULL)
+        ocf_log(step->action.ocf, LOG_NOTICE,
+                "this node leaves the lease to others: %s", why);
+    return why == NULL;
 }
 
 /* In a planned move, clients log in while the server opens, which shortens their wait. */
@@ -237,6 +278,7 @@ static void begin(struct step *step, struct ocf *ocf)
     step->action.database.purpose = DATABASE_TO_TEND;
     step->action.database.urgent = true;
     step->facts = (unsigned)strtoul(facts != NULL ? facts : "", &rest, 10);
+    step->action.heard_ms = strtoull(rest, &rest, 10);
     step->guard_trouble = rest + strspn(rest, " ");
     if (step->action.store.health_lasts_ms < HEALTH_MS)
         step->action.store.health_lasts_ms = HEALTH_MS;
@@ -249,7 +291,9 @@ static void begin(struct step *step, struct ocf *ocf)
         .wanted = step->order.wanted && *step->guard_trouble == '\0',
         .backed = (step->facts & STEP_BACKED) != 0,
         .guarded = (step->facts & STEP_GUARDED) != 0,
-        .taken = (step->facts & STEP_TAKEN) != 0,
+        .vacant = (step->facts & STEP_VACANT) != 0,
+        .can_serve = can_serve,
+        .is_stalled = is_stalled,
         .take = take_lease,
         .assume_role = assume_role,
         .pause = pause_for_others,
@@ -281,7 +325,8 @@ static bool work(struct step *step, const struct record *record, bool promoted)
         result = failover_demote(failover, false);
     else
         result = failover_step(failover, promoted, &step->lease);
-    if (!step->lease.managed && failover->state == HEALTH_UNKNOWN)
+    if ((!step->lease.managed || result == FAILOVER_DONE) &&
+        failover->state == HEALTH_UNKNOWN)
         return result == FAILOVER_DONE;
     step->order.followed = failover->followed && result != FAILOVER_BUSY;
     step->order.applying = record->ending && result == FAILOVER_WAITS &&
@@ -294,6 +339,8 @@ static bool work(struct step *step, const struct record *record, bool promoted)
         role_tell(action->ocf, ROLE_WRITABLE);
     if (failover->goes_ahead)
         events_note_promotion(action);
+    if (failover->goes_ahead && step->relieves)
+        pulse_count_move(&action->store);
     role_publish(action, result, promoted);
     return failover->successor != FAILOVER_UNREAD &&
            (role_is_held(action->ocf) || role_tell(action->ocf, ROLE_LOST));
@@ -307,6 +354,8 @@ static void run_with_turn(struct step *step, struct record *record)
     step->lease.has_role = role_is_held(action->ocf);
     program_look(action->ocf, &program);
     if (program.state == PROGRAM_STOPPED) {
+        step->order.order = FAILOVER_BARRED;
+        say(&step->order, sizeof step->order);
         step->order.order =
             role_tell(action->ocf, ROLE_LOST) ? FAILOVER_IDLE : FAILOVER_BARRED;
         step->order.final = true;
@@ -334,9 +383,17 @@ static bool is_awaited(const struct step *step, const struct record *record)
 {
     enum state own = state_of(record, record_get(record, step->action.self));
 
-    return step->lease.taken ||
+    return step->lease.vacant ||
            (*record_successor(record) != '\0' &&
             own == (record->ending ? STATE_STANDBY : STATE_DETACHED));
+}
+
+/* A step that hangs would keep the next one from verifying the lease. */
+static bool would_hang(const struct step *step)
+{
+    struct pulse_view pulse = pulse_look(step->action.ocf);
+
+    return step->lease.guarded && pulse.unfit && pulse.fault != PULSE_LINK;
 }
 
 int step_run(struct ocf *ocf)
@@ -348,7 +405,7 @@ int step_run(struct ocf *ocf)
     alarm((unsigned)((ocf_deadline_ms(ocf) - ocf_now_ms()) / 1000) + 1);
     begin(&step, ocf);
     /* The record may change between the read and the answer. */
-    turn_yield(!step.lease.taken);
+    turn_yield(true);
     /* Clients or a successor wait for this. So it waits for no other action or server. */
     if (find_order(&step, &record) &&
         (step.order.order == FAILOVER_BARRED ||
@@ -356,14 +413,16 @@ int step_run(struct ocf *ocf)
         say(&step.order, sizeof step.order);
     if (record.ending || record_is_primary(&record, step.action.self))
         turn_yield(false);
-    if (turn_take(ocf, is_awaited(&step, &record) ? TURN_AWAITED : TURN_ROUTINE,
-                  ocf_now_ms() + (step.lease.taken ? RECORD_MS : TURN_MS))) {
+    if (!would_hang(&step) &&
+        turn_take(ocf, is_awaited(&step, &record) ? TURN_AWAITED : TURN_ROUTINE,
+                  ocf_now_ms() + (step.lease.vacant ? RECORD_MS : TURN_MS))) {
         run_with_turn(&step, &record);
     } else {
         step.order.order = FAILOVER_KEEP;
         step.order.again = true;
     }
     say(&step.order, sizeof step.order);
+    ctl_close(step.control);
     action_end(&step.action);
     return OCF_SUCCESS;
 }

@@ -19,14 +19,15 @@
 #include "agents/database/flow/failover.h"
 #include "lib/ocf.h"
 
-/* FLAGS WHY: what the resident process knows, and why its filter does not work. */
+/* FLAGS MS WHY: what the resident process knows, when its voter last backed another node, and why
+ * its filter does not work. */
 #define STEP_FACTS "HOTWARM_FACTS"
 
 enum step_fact {
     STEP_MANAGED = 1, /* these four as in struct failover_lease */
     STEP_BACKED = 2,
     STEP_GUARDED = 4,
-    STEP_TAKEN = 8,
+    STEP_VACANT = 8,
     STEP_LAPSED = 16,   /* the lease has ended, though this node wanted it */
     STEP_UNWANTED = 32, /* Pacemaker would promote no node */
     /* It would not promote this one, if the primary's were lost. A resident process from
@@ -49,7 +50,8 @@ struct step_order {
 int step_run(struct ocf *ocf);
 int step_assess(struct ocf *ocf);
 
-/* Asks the replica group's control socket for the lease, and connects if *ctl is NULL. */
+/* Asks the replica group's control socket for the lease, and connects if *ctl is NULL.
+ * 0 `ms` releases it. */
 struct step_grant {
     bool held, backed;
     uint64_t wait_ms; /* until it is worth asking again */

@@ -18,6 +18,9 @@
  *      leased --- a standby gets the lease --> it is the successor, and all standbys close
  *         --- it opens ---> it is the primary, ahead --- failover_confirm ---> primary
  *
+ *   Only a node that can serve gets the lease. If the successor still cannot open when its own
+ *   lease ends, the primary or a standby that can takes its place in the record.
+ *
  *   Pacemaker's choice of another node ends that at any point, as an ordinary move. In a planned
  *   move, the primary names its successor (failover_hand_over), which then needs no lease.
  *
@@ -178,13 +181,18 @@ struct failover_lease {
     bool wanted;  /* failover=fast, and the filter works */
     bool backed;  /* the other voters could back a successor */
     bool guarded; /* the filter is in place */
-    bool taken;   /* by this standby, just now */
+    bool vacant;  /* as this standby has found just now */
 
     /* It took the role as a successor, and its server has not been stopped since. */
     bool has_role;
 
-    /* Gets the lease once more. */
-    bool (*take)(void *context);
+    /* Whether this node could serve now in place of `primary`, which may be itself: its server
+     * answers and has no backlog, its disks flush, and its addresses have a link. */
+    bool (*can_serve)(void *context, const char *primary);
+    /* Whether another node has said that it cannot serve. */
+    bool (*is_stalled)(void *context, const char *node);
+    /* Asks for the lease once. `whole`: for its whole length, which is a claimant's time to open. */
+    bool (*take)(void *context, bool whole);
     /* Takes the primary's role, once the server has every write. */
     void (*assume_role)(void *context);
     /* Waits a moment for other nodes. False: the step has waited long enough. */

@@ -37,6 +37,12 @@ static void name_successor(struct record *record, const char *node)
     snprintf(record->ahead, sizeof record->ahead, "%s", node);
 }
 
+static void note_routine(const struct failover_lease *lease, bool is)
+{
+    if (lease->note_routine != NULL)
+        lease->note_routine(is);
+}
+
 /* --- a planned move --- */
 
 static bool may_hand_over(const struct failover *failover,
@@ -195,13 +201,20 @@ static enum failover_result settle_lease(struct failover *failover,
         failover_write_record(failover, STATE_ON_UPDATE, &record, &next));
 }
 
+/* Whether this standby could succeed the primary, or take the place of a successor. */
 static bool may_succeed(const struct failover *failover,
                         const struct record *record,
                         const struct failover_lease *lease)
 {
-    return lease->managed && record_is_leased(record) && !record->ending &&
-           record->acks > 0 &&
-           is_candidate(failover, record, record_get(record, failover->self));
+    const struct record_node *own = record_get(record, failover->self);
+
+    if (!lease->managed || record->acks == 0)
+        return false;
+    if (!record->ending)
+        return record_is_leased(record) && is_candidate(failover, record, own);
+    return record_awaits_lease(record) && record_is_final(record, own) &&
+           own->member &&
+           failover_successor(failover, record) == FAILOVER_ANOTHER_NODE;
 }
 
 enum failover_order failover_order(const struct failover *failover,
@@ -230,28 +243,115 @@ enum failover_order failover_order(const struct failover *failover,
                : FAILOVER_IDLE;
 }
 
-/* --- a successor --- */
+/* --- who is to serve --- */
 
-/* Returns as a store does, also if this node cannot succeed. *record is the current one. */
-static int claim(struct failover *failover, const struct failover_lease *lease,
-                 struct record *record)
+static bool can_open(const struct record *record, const char *name,
+                     const struct decision_policy *policy)
 {
+    const struct record_node *node = record_get(record, name);
+    struct decision decision;
+
+    if (node == NULL || policy->silent[node - record->nodes])
+        return false;
+    decision_promote(record, name, policy, &decision);
+    return record_is_primary(record, name) || decision.verdict == VERDICT_GO ||
+           decision.verdict == VERDICT_FETCH;
+}
+
+/* Only a node that can open displaces one that cannot, so no two take turns for ever. */
+static bool displaces(const struct failover *failover,
+                      const struct record *record)
+{
+    const struct failover_lease *lease = failover->step;
+    struct decision_policy policy = failover->policy;
+
+    policy.despite_loss = false;
+    for (size_t i = 0; i < record->count; i++) {
+        const char *name = record->nodes[i].name;
+
+        /* A primary that has reported despite its fault can be a source. */
+        policy.silent[i] =
+            policy.absent[i] || (strcmp(name, failover->self) != 0 &&
+                                 strcmp(name, record->primary) != 0 &&
+                                 lease->is_stalled(lease->context, name));
+    }
+    return can_open(record, failover->self, &policy) &&
+           !can_open(record, record_successor(record), &policy);
+}
+
+static bool has_claim(const struct failover *failover,
+                      const struct fitness_view *view)
+{
+    const struct record *record = &view->record;
+
+    if (record_is_primary(record, failover->self)
+            ? !record_awaits_lease(record) || !failover->writable
+            : !may_succeed(failover, record, failover->step))
+        return false;
+    return record->ending ? displaces(failover, record)
+                          : is_ready(failover, view, failover->self);
+}
+
+static bool is_same_succession(const struct record *a, const struct record *b)
+{
+    return a->term == b->term &&
+           strcmp(record_successor(a), record_successor(b)) == 0;
+}
+
+/* It waits only in a term that is ending, and only while the successor stays the same. */
+static bool await_lease(struct failover *failover, const struct record *old,
+                        bool whole)
+{
+    const struct failover_lease *lease = failover->step;
+    struct record record;
+
+    while (!lease->take(lease->context, whole)) {
+        if (!old->ending || !lease->pause(lease->context) ||
+            failover_read_record(failover, &record) != 0 ||
+            !is_same_succession(&record, old))
+            return false;
+    }
+    return true;
+}
+
+/* A standby names itself as the successor; the primary cancels the end of its term. Either bars
+ * an earlier successor, which can begin a term only from a record that names it. Returns as a
+ * store does, also if this node has no claim. *record is the current one. */
+static int claim(struct failover *failover, struct record *record)
+{
+    const struct failover_lease *lease = failover->step;
     struct fitness_view view;
     int rc;
 
+    if (failover_read_view(failover, &view) != 0)
+        return 1;
+    if (!has_claim(failover, &view) ||
+        !lease->can_serve(lease->context, view.record.primary) ||
+        !await_lease(failover, &view.record, true))
+        return failover_read_record(failover, record);
+    note_routine(lease, false);
     do {
-        if (failover_read_view(failover, &view) != 0)
-            return 1;
         *record = view.record;
-        if (!may_succeed(failover, record, lease) ||
-            !is_ready(failover, &view, failover->self))
-            return 0;
-        name_successor(record, failover->self);
+        if (record_is_primary(record, failover->self)) {
+            record->ending = false;
+            record->ahead_term = 0;
+        } else {
+            name_successor(record, failover->self);
+        }
         rc = failover_write_record(failover, STATE_ON_UPDATE, &view.record,
                                    record);
-    } while (rc == EAGAIN);
-    return rc;
+        if (rc != EAGAIN)
+            return rc;
+        *record = view.record;
+        if (failover_read_view(failover, &view) != 0)
+            return 1;
+    } while (is_same_succession(&view.record, record) &&
+             has_claim(failover, &view));
+    *record = view.record;
+    return 0;
 }
+
+/* --- a successor --- */
 
 /* The move then continues as it does without a handover. The old primary's report may still
  * help, and Pacemaker waits for that too. */
@@ -275,13 +375,14 @@ static void decline(struct failover *failover)
  * it in between, but from now on it finds the claim before it admits clients. */
 static enum failover_result go_ahead(struct failover *failover,
                                      const struct failover_lease *lease,
-                                     bool needs_lease)
+                                     const struct record *claimed)
 {
+    bool needs_lease = record_awaits_lease(claimed);
     enum failover_result result;
     struct record record;
 
     failover->goes_ahead = true;
-    if (needs_lease && !lease->take(lease->context)) {
+    if (needs_lease && !await_lease(failover, claimed, false)) {
         failover->state = HEALTH_WAITING;
         snprintf(failover->why, sizeof failover->why,
                  "waiting for the old primary's lease to end");
@@ -318,8 +419,7 @@ static enum failover_result close_and_follow(struct failover *failover,
     while (failover_successor(failover, &record) == FAILOVER_ANOTHER_NODE) {
         if (!record.ending) {
             failover->lingered = record.term == old->term + 1;
-            if (lease->note_routine != NULL)
-                lease->note_routine(true);
+            note_routine(lease, true);
             return failover_monitor_standby(failover);
         }
         if (!lease->linger(lease->context, old->primary) ||
@@ -335,13 +435,24 @@ static enum failover_result tend_server(struct failover *failover,
 {
     struct driver_status status;
     struct record record;
+    bool claims = lease->vacant && !promoted;
 
-    if ((lease->taken && !promoted
-             ? claim(failover, lease, &record)
-             : failover_read_record(failover, &record)) != 0)
+    if (!claims && failover_read_record(failover, &record) != 0)
         return FAILOVER_UNKNOWN;
-    if (lease->note_routine != NULL)
-        lease->note_routine(!promoted && !record.ending &&
+    if (promoted)
+        claims = record_awaits_lease(&record) &&
+                 record_is_primary(&record, failover->self) &&
+                 failover_monitor_server(failover, &status) == 0 &&
+                 status.writable;
+    if (claims && claim(failover, &record) != 0)
+        return FAILOVER_UNKNOWN;
+    /* The primary's clients wait for its order; and a standby must not wait for a silent source. */
+    if (claims &&
+        (promoted ? record_is_primary(&record, failover->self)
+                  : may_succeed(failover, &record, lease)) &&
+        !record.ending)
+        return FAILOVER_DONE;
+    note_routine(lease, !promoted && !record.ending &&
                             !record_is_primary(&record, failover->self));
     /* A takeover that has begun is completed. */
     if (!lease->managed && *record_successor(&record) == '\0')
@@ -356,7 +467,7 @@ static enum failover_result tend_server(struct failover *failover,
     }
     if (record.ending &&
         failover_successor(failover, &record) == FAILOVER_THIS_NODE)
-        return go_ahead(failover, lease, record_awaits_lease(&record));
+        return go_ahead(failover, lease, &record);
     /* A monitor would first ask about the source, which may be silent. */
     if (record.ending &&
         is_standby(&record, record_get(&record, failover->self)))

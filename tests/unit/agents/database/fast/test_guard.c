@@ -90,6 +90,21 @@ static void removed_tables_return_closed(void **state)
     assert_true(passes(GUARDED));
 }
 
+static void closing_ends_both_timers(void **state)
+{
+    (void)state;
+    for (int i = 0; i < 2; i++)
+        assert_true(guard_arm(&guard, LONG_MS) && guard_open(&guard, SCOPE));
+    assert_true(passes(GUARDED));
+    assert_true(guard_close(&guard));
+    assert_false(passes(GUARDED));
+    assert_true(guard_arm(&guard, LONG_MS));
+    assert_false(passes(GUARDED));
+    assert_true(guard_open(&guard, SCOPE));
+    assert_true(passes(GUARDED));
+    guard_remove(&guard);
+}
+
 static void tables_of_a_saved_ruleset_are_removed(void **state)
 {
     struct guard other = {.exists = false};
@@ -153,6 +168,7 @@ int main(void)
         cmocka_unit_test(the_kernel_ends_the_lease),
         cmocka_unit_test(a_timer_admits_nobody_until_it_is_granted),
         cmocka_unit_test(removed_tables_return_closed),
+        cmocka_unit_test(closing_ends_both_timers),
         cmocka_unit_test(tables_of_a_saved_ruleset_are_removed),
         cmocka_unit_test(logins_are_refused_only_while_the_process_lives),
     };

@@ -6,7 +6,13 @@
 #include "agents/database/fast/resident_core.c"
 #include "tests/unit/unit.h"
 
-enum { LEASE_MS = 400, VALID_MS = 380, RENEW_MS = 100 };
+enum {
+    LEASE_MS = 400,
+    VALID_MS = 380,
+    RENEW_MS = 100,
+    RANK_MS = 150,
+    OFFER_MS = 800
+};
 
 static const char *const STATE_NAMES[RESIDENT_STATES] = {
     "starting",  "idle",      "watching", "probing", "probed",
@@ -21,12 +27,17 @@ static const char *const CAUSE_NAMES[CAUSES] = {[TOLD_IDLE] = "order idle",
                                                 [GRANTED] = "granted",
                                                 [REFUSED] = "refused",
                                                 [EXPIRED] = "expired",
+                                                [UNFIT] = "unfit",
                                                 [ABANDONED] = "abandoned"};
 static const char *const EFFECT_NAMES[] = {
     [RESIDENT_ARM_FILTER] = "arm",
     [RESIDENT_ASK_LEASE] = "ask",
     [RESIDENT_OPEN_FILTER] = "open",
     [RESIDENT_END_RENEWAL] = "end",
+    [RESIDENT_CLOSE_FILTER] = "close",
+    [RESIDENT_RELEASE_LEASE] = "release",
+    [RESIDENT_ANNOUNCE_VACANCY] = "announce",
+    [RESIDENT_HASTEN_PULSE] = "pulse",
     [RESIDENT_REMOVE_FILTER] = "remove",
     [RESIDENT_TEST_FILTER] = "test",
     [RESIDENT_READ_RECORD] = "read",
@@ -44,6 +55,7 @@ static struct resident_core core;
 static struct resident_effects effects;
 static struct resident_filter filter;
 static uint64_t now_ms;
+static bool unfit;
 
 /* Returns the names of the effects. */
 static const char *feed(struct resident_event event)
@@ -53,6 +65,7 @@ static const char *feed(struct resident_event event)
 
     event.now_ms = now_ms;
     event.filter = filter;
+    event.unfit = unfit;
     resident_core_step(&core, &event, &effects);
     names[0] = '\0';
     for (size_t i = 0; i < effects.count; i++)
@@ -115,6 +128,7 @@ static void begin(struct simulation simulation, enum failover_order order)
     core = resident_core_new(LEASE_MS);
     filter = (struct resident_filter){.works = true};
     now_ms = 1;
+    unfit = false;
     assert_string_equal(tick_after(0), "assess");
     assess(simulation);
     begin_step();
@@ -294,7 +308,8 @@ static void a_barred_primary_keeps_its_filter_and_asks_no_more(void **state)
     (void)state;
     begin_serving(FIRST);
     begin_step();
-    assert_string_equal(say((struct step_order){.order = FAILOVER_BARRED}), "");
+    assert_string_equal(say((struct step_order){.order = FAILOVER_BARRED}),
+                        "close release announce");
     assert_string_equal(tick_after(LEASE_MS), "");
     assert_string_equal(say((struct step_order){.order = FAILOVER_IDLE}),
                         "remove");
@@ -363,6 +378,45 @@ static void without_voters_only_maintenance_removes_the_filter(void **state)
     assert_int_equal(core.state, RESIDENT_IDLE);
 }
 
+/* Returns the time from the end of an offer to the next one. */
+static uint64_t serve_after_offer(void)
+{
+    uint64_t began_ms;
+
+    assert_string_equal(tick_after(OFFER_MS - 1), "");
+    assert_string_equal(tick_after(1), "arm ask");
+    assert_string_equal(answer(BACKED), "end");
+    assert_string_equal(tell(RESIDENT_ON_RENEWED), "step");
+    assert_false(last_value() & STEP_LAPSED);
+    finish_step(FAILOVER_HOLD);
+    began_ms = now_ms;
+    while (strcmp(tick_after(RENEW_MS), "arm ask") == 0) {
+        assert_string_equal(answer(BACKED), "open end");
+        assert_string_equal(tell(RESIDENT_ON_RENEWED), "");
+    }
+    return now_ms - began_ms;
+}
+
+static void an_unfit_primary_offers_its_lease_ever_more_rarely(void **state)
+{
+    (void)state;
+    begin_serving(FIRST);
+    unfit = true;
+    assert_string_equal(tick_after(1), "close release announce");
+    for (uint64_t ms = 1000; ms <= 16000; ms *= 2)
+        assert_int_equal(serve_after_offer(), earlier(ms, OFFERS_MS));
+    unfit = false;
+    assert_string_equal(tick_after(1), "arm ask");
+}
+
+static void an_unmanaged_primary_offers_nothing(void **state)
+{
+    (void)state;
+    begin_serving((struct simulation){.maintained = true, .rank = -1});
+    unfit = true;
+    assert_string_equal(tick_after(RENEW_MS), "arm ask");
+}
+
 /* --- a standby --- */
 
 static void a_standby_leaves_the_lease_to_better_candidates(void **state)
@@ -375,8 +429,14 @@ static void a_standby_leaves_the_lease_to_better_candidates(void **state)
     tell(RESIDENT_ON_RENEWED);
     assert_string_equal(tick_after(110), "ask");
     assert_string_equal(answer((struct step_grant){.wait_ms = 280}),
-                        "read end");
+                        "read pulse end");
+    assert_int_equal(core.lease.heard_ms, now_ms - 120);
     assert_int_equal(effects.wake_ms, now_ms + 280 + 2 * (uint64_t)RANK_MS);
+    tell(RESIDENT_ON_RENEWED);
+    assert_string_equal(tell(RESIDENT_ON_VACANCY), "pulse");
+    assert_int_equal(effects.wake_ms, now_ms + 2 * (uint64_t)RANK_MS);
+    assert_string_equal(tick_after(2 * (uint64_t)RANK_MS), "ask");
+    assert_string_equal(answer(BACKED), "release end");
 }
 
 static void a_standby_asks_only_once_pacemaker_would_promote_it(void **state)
@@ -413,11 +473,11 @@ static void a_routine_step_gives_way_to_a_takeover(void **state)
     assert_string_equal(tick_after(TICK_MS), "interrupt");
     tell(RESIDENT_ON_STEP_END);
     assert_string_equal(tick_after(0), "step");
-    assert_true(last_value() & STEP_TAKEN);
+    assert_true(last_value() & STEP_VACANT);
     assert_string_equal(tick_after(TICK_MS), "");
     finish_step(FAILOVER_WATCH);
     begin_step();
-    assert_false(last_value() & STEP_TAKEN);
+    assert_false(last_value() & STEP_VACANT);
 }
 
 static void a_lease_from_an_earlier_term_is_asked_for_again(void **state)
@@ -437,7 +497,7 @@ static void a_lease_from_an_earlier_term_is_asked_for_again(void **state)
     assert_string_equal(tick_after(0), "ask");
     answer((struct step_grant){.wait_ms = LEASE_MS});
     assert_string_equal(tell(RESIDENT_ON_RENEWED), "step");
-    assert_false(last_value() & STEP_TAKEN);
+    assert_false(last_value() & STEP_VACANT);
 }
 
 /* --- steps --- */
@@ -510,6 +570,8 @@ int main(void)
         cmocka_unit_test(a_filter_that_fails_is_not_opened_and_is_reported),
         cmocka_unit_test(a_probe_needs_no_filter_and_its_lease_carries_over),
         cmocka_unit_test(without_voters_only_maintenance_removes_the_filter),
+        cmocka_unit_test(an_unfit_primary_offers_its_lease_ever_more_rarely),
+        cmocka_unit_test(an_unmanaged_primary_offers_nothing),
         cmocka_unit_test(a_standby_leaves_the_lease_to_better_candidates),
         cmocka_unit_test(a_standby_asks_only_once_pacemaker_would_promote_it),
         cmocka_unit_test(a_routine_step_gives_way_to_a_takeover),

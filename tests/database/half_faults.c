@@ -1,0 +1,110 @@
+#include "tests/database/half_faults.h"
+
+#include "tests/database/residents.h"
+
+enum { STEPS = 2000 };
+
+static struct machine *primary;
+static uint64_t term;
+
+static struct machine *node_named(const char *name)
+{
+    return &cluster.nodes[servers_find(name)];
+}
+
+static bool has_moved(void)
+{
+    return cluster.record.term > term;
+}
+
+static bool has_successor(void)
+{
+    return cluster.record.ending;
+}
+
+static bool primary_admits_clients(void)
+{
+    return !cluster.record.ending && residents_admit_clients(primary);
+}
+
+static void stall_all(bool stalled)
+{
+    for (unsigned i = 0; i < servers_count; i++)
+        cluster.nodes[i].stalled = stalled;
+}
+
+/* Only a node that serves holds the lease, and only one that can serve takes it. */
+static const char *all_but_one_stall(void)
+{
+    struct machine *well =
+        &cluster.nodes[(size_t)(primary - cluster.nodes + 1) % servers_count];
+
+    stall_all(true);
+    well->stalled = false;
+    if (!cluster_await(has_moved))
+        return "a primary that cannot serve keeps the lease";
+    return node_named(cluster.record.primary) == well
+               ? NULL
+               : "a standby that cannot serve takes the lease";
+}
+
+static const char *all_stall(void)
+{
+    stall_all(true);
+    cluster_steps(STEPS);
+    if (has_moved() || has_successor())
+        return "a stall of all nodes moves the primary";
+    return cluster_await(primary_admits_clients)
+               ? NULL
+               : "a lease that nobody takes does not return";
+}
+
+/* The primary misses its lease, and returns when a standby has claimed it and hangs. */
+static bool lose_lease_to_hanging_successor(void)
+{
+    struct machine *successor;
+
+    primary->server->side = 1;
+    if (!cluster_await(has_successor))
+        return false;
+    successor = node_named(record_successor(&cluster.record));
+    successor->stalled = successor->hangs = true;
+    primary->server->side = 0;
+    return true;
+}
+
+/* With failover=fenced, the primary would simply go on. */
+static const char *back_to_primary(void)
+{
+    /* Otherwise the other standbys can do without the one that hangs. */
+    if (cluster.policy.acks > 1)
+        return NULL;
+    cluster.between_monitors = true;
+    cluster_steps(STEPS / 2);
+    return lose_lease_to_hanging_successor() &&
+                   cluster_await(primary_admits_clients) && cluster_serves() &&
+                   !has_moved()
+               ? NULL
+               : "a healthy primary stays shut out by a successor that hangs";
+}
+
+static const char *on_to_next_standby(void)
+{
+    cluster.between_monitors = primary->stalled = true;
+    return lose_lease_to_hanging_successor() && cluster_await(has_moved)
+               ? NULL
+               : "a successor that hangs does not give way to the next";
+}
+
+const char *half_faults_try(uint64_t number)
+{
+    static const char *(*const situations[])(void) = {
+        all_but_one_stall, all_stall, back_to_primary, on_to_next_standby};
+    size_t which = number % (sizeof situations / sizeof situations[0]);
+
+    primary = cluster_promoted();
+    term = cluster.record.term;
+    cluster.fencing = true;
+    model_say("--- half fault %zu: primary %s", which, primary->server->name);
+    return situations[which]();
+}
