@@ -119,7 +119,8 @@ enum failover_result role_publish_health(struct action *action,
     }
     program_set_score(action->ocf,
                       verdict.withholds ? PROGRAM_NEVER
-                      : action->failover.successor == FAILOVER_THIS_NODE ||
+                      : (action->failover.successor == FAILOVER_THIS_NODE &&
+                         !action->failover.overtaken) ||
                               is_preferred(action)
                           ? PROGRAM_PREFERRED
                           : PROGRAM_READY);

@@ -197,7 +197,8 @@ static void vacate(const struct turn *turn)
 {
     emit(turn, RESIDENT_CLOSE_FILTER, 0);
     emit(turn, RESIDENT_RELEASE_LEASE, 0);
-    emit(turn, RESIDENT_ANNOUNCE_VACANCY, 0);
+    if (turn->event->order == NULL || !turn->event->order->replaced)
+        emit(turn, RESIDENT_ANNOUNCE_VACANCY, 0);
 }
 
 static void give_up(const struct turn *turn)
@@ -225,9 +226,15 @@ static void ask(const struct turn *turn)
     emit(turn, RESIDENT_ASK_LEASE, turn->core->order.lease_ms);
 }
 
+/* A step that knows of the vacancy may hold the lease, which another grant would release. */
 static void ask_if_candidate(const struct turn *turn)
 {
-    if (turn->core->simulation.rank >= 0)
+    struct resident_core *core = turn->core;
+
+    if (core->step.phase == RESIDENT_RUNS &&
+        (core->last_step.facts & STEP_VACANT) != 0)
+        core->lease.due_ms = turn->now_ms + core->order.lease_ms / RENEWALS;
+    else if (core->simulation.rank >= 0)
         ask(turn);
 }
 

@@ -30,6 +30,7 @@ enum {
     LINGER_MS = 300,    /* for the successor to begin its term */
     PAUSE_MS = 2,
     LINGER_PAUSE_MS = 8,
+    BACKLOG_PAUSE_MS = 50,
     ANSWER_MS = 200,
     DOUBLINGS = 3,
     ASSESS_NICE = 10
@@ -101,25 +102,41 @@ static bool is_stalled(void *context, const char *node)
     return pulse_is_noted(&step->action.store, node);
 }
 
+static bool is_well(const struct ocf *ocf)
+{
+    return pulse_confirm(ocf, ocf_now_ms() + EXAMINE_MS);
+}
+
+/* A standby with a backlog leaves the lease to the primary and the other standbys for a while.
+ * Not for ever: only a claim lets it end what holds up its replay. False: it still has one. */
+static bool await_backlog(const struct failover *failover)
+{
+    uint64_t until_ms = ocf_now_ms() + EXAMINE_MS;
+
+    while (failover->driver->has_applied != NULL &&
+           !failover->driver->has_applied(failover->driver_context, until_ms)) {
+        poll(NULL, 0, BACKLOG_PAUSE_MS);
+        if (ocf_now_ms() >= until_ms)
+            return false;
+    }
+    return true;
+}
+
 /* Why this node does not take the lease; NULL: it does. */
 static const char *find_obstacle(struct step *step, const char *primary)
 {
     struct action *action = &step->action;
-    const struct failover *failover = &action->failover;
-    struct pulse_view pulse = pulse_look(action->ocf);
-    uint64_t until_ms = ocf_now_ms() + EXAMINE_MS;
     bool succeeds = strcmp(primary, action->self) != 0;
 
+    if (!is_well(action->ocf) ||
+        (succeeds && !await_backlog(&action->failover) &&
+         !is_well(action->ocf)))
+        return "its server, disk or link does not answer";
     step->relieves = succeeds && is_stalled(step, primary);
-    if (step->relieves && pulse.recovering)
-        return "this node has had a fault at the same time as the primary";
+    if (step->relieves && pulse_look(action->ocf).recovering)
+        return "it has had a fault at the same time as the primary";
     if (step->relieves && !pulse_may_move(&action->store))
         return "too many primaries have stalled lately";
-    if (pulse.fault != PULSE_WELL || !pulse_confirm(action->ocf, until_ms))
-        return "its server, disk or link does not answer";
-    if (succeeds && failover->driver->has_applied != NULL &&
-        !failover->driver->has_applied(failover->driver_context, until_ms))
-        return "it is still applying what it has received";
     return NULL;
 }
 
@@ -142,12 +159,17 @@ static void assume_role(void *context)
     role_tell(step->action.ocf, step->took_lease ? ROLE_RESERVED : ROLE_TAKEN);
 }
 
+/* A primary waits for its successor's whole lease. */
 static bool pause_for_others(void *context)
 {
     struct step *step = context;
 
     if (step->others_until_ms == 0)
-        step->others_until_ms = ocf_now_ms() + OTHERS_MS;
+        step->others_until_ms =
+            ocf_now_ms() + OTHERS_MS +
+            (step->lease.guarded
+                 ? (uint64_t)ocf_number(step->action.ocf, DATABASE_LEASE)
+                 : 0);
     poll(NULL, 0, PAUSE_MS);
     return ocf_now_ms() < step->others_until_ms;
 }
@@ -241,6 +263,8 @@ static bool find_order(struct step *step, struct record *record)
         return false;
     step->order.order = failover_order(&action->failover, record, &step->lease);
     step->order.term = record->term;
+    step->order.replaced =
+        record->ending || !record_is_primary(record, action->self);
     return true;
 }
 

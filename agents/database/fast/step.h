@@ -42,6 +42,8 @@ struct step_order {
     bool again;    /* another one is needed soon */
     bool followed; /* the standby is connecting to a primary */
     bool applying; /* because the standby has a backlog, which is no error */
+    bool
+        replaced; /* no standby needs to hear that this node releases the lease */
     uint64_t term, lease_ms;
     pid_t server;
     char scope[GUARD_SCOPE_BYTES];

@@ -187,7 +187,7 @@ struct failover_lease {
     bool has_role;
 
     /* Whether this node could serve now in place of `primary`, which may be itself: its server
-     * answers and has no backlog, its disks flush, and its addresses have a link. */
+     * answers, its disks flush, and its addresses have a link. A backlog delays the answer. */
     bool (*can_serve)(void *context, const char *primary);
     /* Whether another node has said that it cannot serve. */
     bool (*is_stalled)(void *context, const char *node);

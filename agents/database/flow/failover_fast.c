@@ -314,6 +314,17 @@ static bool await_lease(struct failover *failover, const struct record *old,
     return true;
 }
 
+/* A primary that cannot serve takes its lease back soon. Its offer stands all the same. */
+static bool gets_lease_to_claim(struct failover *failover,
+                                const struct record *record)
+{
+    const struct failover_lease *lease = failover->step;
+
+    return await_lease(failover, record, true) ||
+           (!record->ending &&
+            lease->is_stalled(lease->context, record->primary));
+}
+
 /* A standby names itself as the successor; the primary cancels the end of its term. Either bars
  * an earlier successor, which can begin a term only from a record that names it. Returns as a
  * store does, also if this node has no claim. *record is the current one. */
@@ -327,7 +338,7 @@ static int claim(struct failover *failover, struct record *record)
         return 1;
     if (!has_claim(failover, &view) ||
         !lease->can_serve(lease->context, view.record.primary) ||
-        !await_lease(failover, &view.record, true))
+        !gets_lease_to_claim(failover, &view.record))
         return failover_read_record(failover, record);
     note_routine(lease, false);
     do {

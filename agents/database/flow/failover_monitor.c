@@ -53,7 +53,8 @@ static enum failover_result strengthen_sync(struct failover *failover,
         failover_write_record(failover, STATE_ON_MEMBERS, record, &next));
 }
 
-/* A successor's standbys follow it by themselves, so they may do that after its next step. */
+/* A successor's standbys follow it by themselves, so they may do that after its next step. So do
+ * those of a primary that has cancelled a claim to its lease. */
 static unsigned count_joining(struct failover *failover,
                               const struct record *record)
 {
@@ -61,14 +62,17 @@ static unsigned count_joining(struct failover *failover,
     unsigned count = 0;
 
     if (failover->step == NULL && !failover->confirms &&
-        *record_successor(record) == '\0')
+        !record_is_leased(record) && *record_successor(record) == '\0')
         return 0;
     /* An entry keeps its place in the record. After a failure, no node is absent. */
     failover_read_view(failover, &view);
     for (size_t i = 0; i < record->count; i++) {
         const struct record_node *node = &record->nodes[i];
 
-        count += node->member && node->final && node->term < record->term &&
+        count += node->member && node->final &&
+                 (node->term < record->term ||
+                  (record_is_leased(record) &&
+                   state_of(record, node) == STATE_REPORTED)) &&
                  !failover->policy.absent[i] &&
                  members_is_awaited(&failover->policy, node->name);
     }
