@@ -176,6 +176,7 @@ cluster_files = \
 	tests/cluster/clients/arp-client \
 	tests/cluster/clients/eager-clients \
 	tests/cluster/clients/database-clients \
+	tests/cluster/clients/default-clients \
 	tests/cluster/clients/dump \
 	tests/cluster/clients/load \
 	tests/cluster/clients/requests \
@@ -283,8 +284,16 @@ EXTRA_DIST += \
 	tests/bench/contenders/pg_auto_failover \
 	tests/bench/contenders/sentinel \
 	tests/bench/contenders/stock \
+	tests/bench/cost \
 	tests/bench/databases \
 	tests/bench/failover \
+	tests/bench/fault-table/hotwarm \
+	tests/bench/fault-table/large \
+	tests/bench/fault-table/patroni \
+	tests/bench/fault-table/report \
+	tests/bench/fault-table/rows \
+	tests/bench/fault-table/run \
+	tests/bench/faults \
 	tests/bench/gap \
 	tests/bench/lease-cost \
 	tests/bench/peers \
