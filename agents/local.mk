@@ -91,6 +91,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/pulse/judgement.c agents/database/pulse/judgement.h \
 	agents/database/pulse/pulse.c agents/database/pulse/pulse.h \
 	agents/database/pulse/reaction.c agents/database/pulse/reaction.h \
+	agents/database/pulse/remedy.c agents/database/pulse/remedy.h \
 	agents/database/pulse/server_probe.c agents/database/pulse/server_probe.h \
 	agents/database/actions/lifecycle.c agents/database/actions/lifecycle.h \
 	agents/database/actions/role.c agents/database/actions/role.h \

@@ -282,6 +282,14 @@ uint64_t ocf_deadline_ms(const struct ocf *ocf)
     return ocf->deadline_ms;
 }
 
+void ocf_renew_deadline(struct ocf *ocf)
+{
+    uint64_t passed_ms = ocf_now_ms() - ocf->began_ms;
+
+    ocf->began_ms += passed_ms;
+    ocf->deadline_ms += passed_ms;
+}
+
 uint64_t ocf_part_ms(const struct ocf *ocf, unsigned num, unsigned den)
 {
     return ocf->began_ms + (ocf->deadline_ms - ocf->began_ms) * num / den;

@@ -180,6 +180,9 @@ bool ocf_explain_dispensable(const struct ocf *ocf);
 uint64_t ocf_now_ms(void);
 uint64_t ocf_deadline_ms(const struct ocf *ocf);
 
+/* For a process that an action has left behind: its time begins anew. */
+void ocf_renew_deadline(struct ocf *ocf);
+
 /* The moment at which num/den of the time from the start to the deadline are
  * over. */
 uint64_t ocf_part_ms(const struct ocf *ocf, unsigned num, unsigned den);

@@ -372,6 +372,15 @@ int program_signal(const struct ocf *ocf, const char *signal)
     return tell(ocf, "signal %s\n", signal);
 }
 
+/* A hotwarm-program of an earlier release knows only the signal. */
+void program_abandon(const struct ocf *ocf)
+{
+    char text[ANSWER_MAX];
+
+    if (!ask(ocf, "abandon\n", text))
+        program_signal(ocf, "KILL");
+}
+
 int program_set_role(const struct ocf *ocf, bool promoted, const char *token)
 {
     if (!promoted)

@@ -164,8 +164,12 @@ bool program_has_ended(const struct program_seen *seen);
 /* For an agent's `stalls`. */
 void program_stalls(const struct ocf *ocf, struct stall *stall);
 
-/* As "HUP", "SIGUSR2". Fails when the program does not run. */
+/* As "HUP", "SIGUSR2". "KILL" also reaches what it has started. Fails when the program does not run. */
 int program_signal(const struct ocf *ocf, const char *signal);
+
+/* Kills all of a program that runs, and tells Pacemaker of a failure at once: a process that waits
+ * for a disk may not end for a long time. */
+void program_abandon(const struct ocf *ocf);
 
 /* From now on it is in that role: what a program or command that is begun later
  * finds as HOTWARM_ROLE and HOTWARM_TOKEN, and what program_look says. */

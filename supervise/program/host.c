@@ -237,6 +237,18 @@ static void fail(struct host *host, const struct process_end *end)
     ending_start(&host->ending, 0, 0);
 }
 
+static void abandon(struct host *host)
+{
+    if (host->state != RUNNING)
+        return;
+    log_err("%s: the program hangs, and is killed", host->name);
+    timer_stop(&host->trial);
+    family_signal(&host->family, SIGKILL);
+    turn(host, FAILED);
+    cluster_report(host->cluster, host_on_reported, host);
+    ending_start(&host->ending, 0, 0);
+}
+
 static void stop_listening(struct host *host)
 {
     if (host->deciding)
@@ -474,6 +486,9 @@ static void host_on_signal(struct host *host, const char *name,
         buf_printf(text, "error this is not the name of a signal\n");
         return;
     }
+    /* A stop that follows would wait for children that hang too. */
+    if (signals.numbers[0] == SIGKILL)
+        family_signal(&host->family, SIGKILL);
     if (host->family.program != 0)
         rc = process_signal(&host->execute.process, signals.numbers[0]);
     if (rc == 0 || (rc == ESRCH && signals.numbers[0] == SIGKILL))
@@ -579,6 +594,10 @@ static void host_on_asked(void *context, struct lines_asker *asker,
         break;
     case HOST_SIGNAL:
         host_on_signal(host, request.text, &text);
+        break;
+    case HOST_ABANDON:
+        abandon(host);
+        buf_printf(&text, "ok\n");
         break;
     case HOST_RUN:
         run(host, asker, request.ms, request.text, &text);

@@ -11,7 +11,8 @@
  *     serves PORT WORD    "ready up WORD" is said there until the program ends; 0: nowhere
  *     score WORD          the promotion score: score.h
  *     refresh             sets the promotion score again
- *     signal NAME         to the program; KILL also succeeds if it has ended
+ *     signal NAME         to the program; KILL is for all of its family, and succeeds if it has ended
+ *     abandon             if it is running: it is killed, and has failed even before it ends
  *     run MS COMMAND      /bin/sh -c, as the program's user; killed after MS
  *     status              lines "name value": supervisor_pid, pid (-1: none), state
  *                         (as below), role, token, score, score_set
@@ -82,6 +83,7 @@ enum host_word {
     HOST_SCORE,
     HOST_REFRESH,
     HOST_SIGNAL,
+    HOST_ABANDON,
     HOST_RUN,
     HOST_STATUS,
     HOST_STARTED

@@ -21,6 +21,7 @@ static const struct {
     {"score", HOST_SCORE, false, true},
     {"refresh", HOST_REFRESH, false, false},
     {"signal", HOST_SIGNAL, false, true},
+    {"abandon", HOST_ABANDON, false, false},
     {"run", HOST_RUN, true, true},
     {"status", HOST_STATUS, false, false},
     {"started", HOST_STARTED, false, false},

@@ -24,6 +24,8 @@ unit_programs = \
 	tests/unit/agents/database/support/test_durable \
 	tests/unit/agents/database/fast/test_guard \
 	tests/unit/agents/database/rules/test_health \
+	tests/unit/agents/database/pulse/test_judgement \
+	tests/unit/agents/database/pulse/test_remedy \
 	tests/unit/agents/database/rules/test_node_list \
 	tests/unit/agents/database/rules/test_override \
 	tests/unit/agents/database/flow/test_placement \
@@ -167,6 +169,8 @@ tests_unit_agents_database_support_test_durable_LDADD = $(unit_agents)
 tests_unit_agents_database_fast_test_guard_LDADD = $(unit_agents)
 tests_unit_agents_database_rules_test_health_LDADD = $(unit_agents)
 tests_unit_agents_database_fast_test_simulation_LDADD = $(unit_agents)
+tests_unit_agents_database_pulse_test_judgement_LDADD = $(unit_agents)
+tests_unit_agents_database_pulse_test_remedy_LDADD = $(unit_agents)
 tests_unit_agents_database_rules_test_node_list_LDADD = $(unit_agents)
 tests_unit_agents_database_rules_test_override_LDADD = $(unit_agents)
 tests_unit_agents_database_flow_test_placement_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)

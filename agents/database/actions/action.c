@@ -129,7 +129,7 @@ static void find_self(struct action *action)
 
 /* --- begin and end --- */
 
-void action_begin(struct action *action, struct ocf *ocf)
+void action_begin_apart(struct action *action, struct ocf *ocf)
 {
     const struct database_kind *kind = ocf_kind(ocf);
     struct database *database = &action->database;
@@ -166,7 +166,6 @@ void action_begin(struct action *action, struct ocf *ocf)
     action->failover = (struct failover){
         .self = action->self,
         .policy = {.resource = ocf_instance(ocf),
-                   .acks = kind->acks(ocf),
                    .strict = ocf_number(ocf, DATABASE_STRICT) == 1,
                    .expected = count_instances(&database->nodes),
                    .nofailover = ocf_text(ocf, DATABASE_NOFAILOVER),
@@ -175,7 +174,6 @@ void action_begin(struct action *action, struct ocf *ocf)
                    .despite_loss =
                        strcmp(ocf_text(ocf, DATABASE_LOSS), "promote") == 0},
         .driver = kind->driver,
-        .driver_context = kind->enter(database),
         .store = &record_store_group,
         .store_context = &action->store,
         .is_online = is_online,
@@ -183,13 +181,23 @@ void action_begin(struct action *action, struct ocf *ocf)
         .count_nodes = count_nodes,
         .online_context = action,
         .now_ms = event_now_ms()};
+}
+
+void action_begin(struct action *action, struct ocf *ocf)
+{
+    const struct database_kind *kind = ocf_kind(ocf);
+
+    action_begin_apart(action, ocf);
+    action->failover.policy.acks = kind->acks(ocf);
+    action->failover.driver_context = kind->enter(&action->database);
     action->routes.port = kind->port;
     action->routes.context = action->failover.driver_context;
 }
 
 void action_end(struct action *action)
 {
-    action->kind->leave(action->failover.driver_context);
+    if (action->failover.driver_context != NULL)
+        action->kind->leave(action->failover.driver_context);
     record_store_close(&action->store);
 }
 

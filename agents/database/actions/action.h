@@ -45,6 +45,9 @@ bool action_is_pacemakers(void);
 void action_begin(struct action *action, struct ocf *ocf);
 void action_end(struct action *action);
 
+/* action_begin without the driver, which may wait for the server's disks. */
+void action_begin_apart(struct action *action, struct ocf *ocf);
+
 /* Which nodes are online is otherwise asked only once in an action. */
 void action_forget_online(struct action *action);
 

@@ -6,6 +6,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "agents/database/pulse/pulse.h"
 #include "agents/database/support/run_dir.h"
 #include "agents/database/support/unmanaged.h"
 
@@ -41,10 +42,12 @@ static uint64_t silent_since_ms(const struct ocf *ocf)
 static bool is_silent(struct action *action)
 {
     uint64_t until = silent_since_ms(action->ocf) + HALT_SILENCE_MS;
+    struct pulse_view pulse = pulse_look(action->ocf);
 
     if (until > budget_action_ms(action->ocf, BUDGET_QUICK))
         until = budget_action_ms(action->ocf, BUDGET_QUICK);
-    if (until < ocf_now_ms() + LAST_QUESTION_MS)
+    if (until < ocf_now_ms() + LAST_QUESTION_MS ||
+        (pulse.unfit && pulse.fault == PULSE_SERVER))
         until = ocf_now_ms() + LAST_QUESTION_MS;
     return !action->kind->answers(action->failover.driver_context, until);
 }

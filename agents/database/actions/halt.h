@@ -5,7 +5,7 @@
  *   the time-outs of demote and stop. One that the cluster did not start is shut down.
  *
  * INVARIANTS (tests/ocf/database)
- *   A server is killed only if it hangs on a full disk; or has not answered for
+ *   A server is killed only if it hangs on a full disk; or has not answered for stall_timeout (pulse.h),
  *   HALT_SILENCE_MS or BUDGET_QUICK (a refusal is an answer); or must stop, cannot be
  *   demoted, and would tell waiting clients "committed" during a shutdown.
  */

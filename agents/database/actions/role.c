@@ -2,13 +2,17 @@
 
 #include <string.h>
 #include <syslog.h>
+#include <unistd.h>
 
 #include "agents/common/followers.h"
+#include "agents/common/runfile.h"
 #include "agents/database/actions/pooler.h"
+#include "agents/database/pulse/pulse.h"
 #include "agents/database/report/details.h"
 #include "agents/database/report/events.h"
 #include "agents/database/report/ports.h"
 #include "agents/database/rules/node_list.h"
+#include "agents/database/support/run_dir.h"
 #include "lib/event.h"
 
 enum { WITHDRAW_MS = 2000 };
@@ -57,6 +61,36 @@ void database_opened(const struct database *database)
 }
 
 /* --- for the cluster --- */
+
+/* A marker that a killed pulse has left does not count. */
+static void set_score(const struct ocf *ocf, enum program_score score)
+{
+    bool withheld = smallfile_exists(run_dir_of(ocf), "withheld") &&
+                    pulse_look(ocf).fault != PULSE_WELL;
+
+    program_set_score(ocf, withheld ? PROGRAM_NEVER : score);
+}
+
+static void offer_score(const struct ocf *ocf, enum program_score score)
+{
+    char path[PATH_MAX], digit = (char)('0' + score);
+
+    runfile_write(run_dir_path(ocf, "score", path), &digit, 1);
+    set_score(ocf, score);
+}
+
+void role_withhold(const struct ocf *ocf, bool withholds)
+{
+    char path[PATH_MAX], text[2];
+
+    run_dir_path(ocf, "withheld", path);
+    if ((withholds ? runfile_write(path, "", 0) : unlink(path)) != 0)
+        return;
+    runfile_head(text, sizeof text, "%s", run_dir_path(ocf, "score", path));
+    /* Else an action is about to set it. */
+    if (text[0] >= '0' && text[0] <= '0' + PROGRAM_PREFERRED)
+        set_score(ocf, (enum program_score)(text[0] - '0'));
+}
 
 static void add_trouble(struct action *action, enum failover_result result)
 {
@@ -117,13 +151,13 @@ enum failover_result role_publish_health(struct action *action,
             !primary &&
             node_list_has(action->failover.policy.nofailover, action->self);
     }
-    program_set_score(action->ocf,
-                      verdict.withholds ? PROGRAM_NEVER
-                      : (action->failover.successor == FAILOVER_THIS_NODE &&
-                         !action->failover.overtaken) ||
-                              is_preferred(action)
-                          ? PROGRAM_PREFERRED
-                          : PROGRAM_READY);
+    offer_score(action->ocf,
+                verdict.withholds ? PROGRAM_NEVER
+                : (action->failover.successor == FAILOVER_THIS_NODE &&
+                   !action->failover.overtaken) ||
+                        is_preferred(action)
+                    ? PROGRAM_PREFERRED
+                    : PROGRAM_READY);
     if (is_recurring())
         ports_publish(action);
     action->degraded = verdict.degraded;
@@ -142,7 +176,7 @@ void role_publish_unknown(const struct action *action)
     bool barred =
         node_list_has(action->failover.policy.nofailover, action->self);
 
-    program_set_score(action->ocf, barred ? PROGRAM_NEVER : PROGRAM_READY);
+    offer_score(action->ocf, barred ? PROGRAM_NEVER : PROGRAM_READY);
 }
 
 /* Without the group or an answer of the server, announcements stay as they are. */

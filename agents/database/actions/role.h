@@ -44,6 +44,9 @@ enum failover_result role_publish_health(struct action *action,
 /* Sets the score while the replica group is unavailable. */
 void role_publish_unknown(const struct action *action);
 
+/* For the pulse: withholds the score while its fault lasts, or restores that of the last action. */
+void role_withhold(const struct ocf *ocf, bool withholds);
+
 /* Removes the node's health and details, if the group answers at once. */
 void role_withdraw(struct action *action);
 

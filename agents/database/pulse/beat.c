@@ -21,7 +21,8 @@ enum { TICK_MS = 100, BEAT_MS = 300, LOOK_MS = 50, LINGER_MS = 3000 };
 
 enum probe { SERVER, DISK, PROBES };
 
-static void (*const reactions[])(struct ocf *ocf) = {reaction_note};
+static void (*const reactions[])(struct ocf *ocf) = {reaction_note,
+                                                     reaction_remedy};
 
 enum { REACTIONS = sizeof reactions / sizeof reactions[0] };
 

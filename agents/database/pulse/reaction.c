@@ -5,10 +5,20 @@
 #include <stdlib.h>
 #include <syslog.h>
 
+#include "agents/database/actions/role.h"
+#include "agents/database/fast/fast.h"
+#include "agents/database/fast/simulation.h"
 #include "agents/database/pulse/pulse.h"
+#include "agents/database/pulse/remedy.h"
 #include "lib/event.h"
 
-enum { PAUSE_MS = 50, RENEW_MS = 1000, GROUP_MS = 2000 };
+enum {
+    PAUSE_MS = 50,
+    RENEW_MS = 1000,
+    ROUND_MS = 100,
+    GROUP_MS = 2000,
+    PERMIT_MS = 5000
+};
 
 #define NOTE_LASTS_MS "4000"
 
@@ -55,4 +65,136 @@ void reaction_note(struct ocf *ocf)
     write_note(ocf, &sheet);
     if (sheet.proven_ms != 0)
         ocf_log(ocf, LOG_NOTICE, "this node serves again");
+}
+
+/* --- the remedy --- */
+
+struct episode {
+    struct action action;
+    struct remedy_facts facts;
+    /* A shared fault does not end on all nodes at once. */
+    uint64_t noted_until_ms[RECORD_NODES];
+    uint64_t permit_ms;  /* until when `refusal` holds */
+    const char *refusal; /* of a failover; NULL: it is allowed */
+    bool moving;
+};
+
+/* That another node has no note means nothing while this one's has not arrived. */
+static bool read_group(struct episode *episode)
+{
+    struct action *action = &episode->action;
+    struct remedy_facts *facts = &episode->facts;
+
+    action->store.deadline_ms = ocf_now_ms() + GROUP_MS;
+    if (record_store_group.read(&action->store, &facts->record) != 0 ||
+        record_store_group.read_health(&action->store, &facts->record,
+                                       facts->health) != 0 ||
+        !pulse_is_noted(&action->store, action->self))
+        return false;
+    for (size_t i = 0; i < facts->record.count; i++) {
+        const char *node = facts->record.nodes[i].name;
+
+        if (pulse_is_noted(&action->store, node))
+            episode->noted_until_ms[i] = ocf_now_ms() + JUDGEMENT_RECOVERY_MS;
+        facts->noted[i] = ocf_now_ms() < episode->noted_until_ms[i];
+        if (!action->failover.is_online(action, node))
+            facts->health[i] = (struct health){.state = HEALTH_UNKNOWN};
+    }
+    return action->store.why[0] == '\0';
+}
+
+static bool read_facts(struct episode *episode)
+{
+    const struct ocf *ocf = episode->action.ocf;
+    struct remedy_facts *facts = &episode->facts;
+    struct program_seen program;
+
+    program_look(ocf, &program);
+    if (!read_group(episode))
+        return false;
+    facts->self = episode->action.self;
+    facts->nofailover = ocf_text(ocf, DATABASE_NOFAILOVER);
+    facts->promoted = program.promoted;
+    facts->has_role = role_is_held(ocf);
+    facts->endures_disk =
+        !fast_is_wanted(ocf) && !ocf_given(ocf, DATABASE_STALL);
+    facts->pulse = pulse_look(ocf);
+    return program.state == PROGRAM_RUNS;
+}
+
+static const char *find_refusal(struct action *action)
+{
+    struct simulation simulation;
+
+    if (!pulse_may_move(&action->store))
+        return "there have been too many lately";
+    simulation =
+        simulation_ask(ocf_instance(action->ocf), action->self, action->self);
+    if (!simulation.managed)
+        return "Pacemaker does not manage this database";
+    return simulation.promotes ? NULL : "Pacemaker would promote no other node";
+}
+
+/* The facts are old when Pacemaker has answered, so the next round acts on its answer. */
+static bool begin_failover(struct episode *episode)
+{
+    struct action *action = &episode->action;
+
+    if (ocf_now_ms() >= episode->permit_ms) {
+        const char *refusal = find_refusal(action);
+
+        if (refusal != NULL && refusal != episode->refusal)
+            ocf_log(action->ocf, LOG_WARNING, "no failover: %s", refusal);
+        episode->refusal = refusal;
+        episode->permit_ms = ocf_now_ms() + PERMIT_MS;
+        return false;
+    }
+    if (episode->refusal != NULL)
+        return false;
+    pulse_count_move(&action->store);
+    ocf_log(action->ocf, LOG_WARNING,
+            "Pacemaker is asked to promote another node");
+    return true;
+}
+
+static void apply(struct episode *episode, enum remedy remedy)
+{
+    const struct ocf *ocf = episode->action.ocf;
+
+    if ((remedy == REMEDY_MOVE || remedy == REMEDY_FAIL) && !episode->moving) {
+        episode->moving = begin_failover(episode);
+        if (!episode->moving)
+            remedy = REMEDY_NONE;
+    }
+    if (remedy == REMEDY_NONE)
+        episode->moving = false;
+    if (remedy == REMEDY_FAIL || remedy == REMEDY_EVICT) {
+        struct pulse_sheet sheet = pulse_read(ocf);
+
+        if (!sheet.view.unfit)
+            return;
+        program_abandon(ocf);
+        ocf_log(ocf, LOG_WARNING, "the server is killed: %s", sheet.why);
+    } else {
+        role_withhold(ocf, remedy != REMEDY_NONE);
+    }
+    if (remedy == REMEDY_FAIL || remedy == REMEDY_EVICT ||
+        remedy == REMEDY_RESIGN)
+        role_tell(ocf, ROLE_LOST);
+}
+
+void reaction_remedy(struct ocf *ocf)
+{
+    struct episode episode = {.moving = false};
+
+    while (pulse_look(ocf).fault != PULSE_WELL) {
+        ocf_renew_deadline(ocf);
+        action_begin_apart(&episode.action, ocf);
+        if (read_facts(&episode))
+            apply(&episode, remedy_choose(&episode.facts));
+        action_end(&episode.action);
+        poll(NULL, 0, ROUND_MS);
+    }
+    ocf_renew_deadline(ocf);
+    role_withhold(ocf, false);
 }

@@ -8,4 +8,7 @@
 /* Keeps STALL_KEY (keys.h), and logs the fault's beginning and end. */
 void reaction_note(struct ocf *ocf);
 
+/* Does what remedy.h chooses. It only takes service away, and so needs no turn (turn.h). */
+void reaction_remedy(struct ocf *ocf);
+
 #endif
