@@ -1,6 +1,7 @@
 #include "tests/database/cluster.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -467,7 +468,7 @@ static void pacemaker(struct machine *node)
 {
     const struct machine *primary = cluster_promoted();
 
-    if (!node->server->up || cluster.between_monitors)
+    if (!node->server->up)
         return;
     if (!is_quorate() || node->server->side != 0) {
         manage_alone(node);
@@ -602,6 +603,8 @@ static void step(void)
     cluster.now_ms += STEP_MS;
     if (cluster.fast && model_is_unlucky(150))
         node->paused = model_chance(400);
+    if (node->paused == UINT_MAX)
+        return;
     if (node->paused > 0 && cluster.faults) {
         node->paused--;
         return;
@@ -723,7 +726,7 @@ void cluster_reset(uint64_t seed)
     servers_reset(2 + model_chance(NODES - 1), model_chance(3));
     residents_reset();
     cluster.chosen = NULL;
-    cluster.fast = cluster.fencing = cluster.between_monitors = false;
+    cluster.fast = cluster.fencing = false;
     cluster.faults = cluster.group_is_away = false;
     cluster.marks = seed % 4 == 0;
     cluster.forgets = seed % 5 == 1;
@@ -752,7 +755,6 @@ void cluster_end_faults(void)
     cluster.policy.nofailover = cluster.policy.nosync = cluster.policy.leaving =
         NULL;
     cluster.faults = cluster.group_is_away = cluster.fencing = false;
-    cluster.between_monitors = false;
     for (unsigned i = 0; i < servers_count; i++) {
         servers[i].up = true;
         servers[i].busy = nodes[i].unwanted = false;

@@ -38,17 +38,18 @@ enum job {
 struct machine {
     struct database_server *server;
     bool promoted;
-    bool forgotten;  /* promoted, but Pacemaker does not know it */
-    bool abandoned;  /* its server runs without Pacemaker and the replica */
-    bool listed;     /* others believe that it is online */
-    bool offers;     /* a promotion score */
-    bool unwanted;   /* a constraint forbids its promotion */
-    bool disabled;   /* or that it runs */
-    unsigned paused; /* for so many of its steps */
-    bool stalled;    /* its pulse says that it cannot serve */
-    bool hangs;      /* and no action there gets any further */
-    bool witness;    /* it cannot have the database */
-    bool degraded;   /* its last monitor said so */
+    bool forgotten; /* promoted, but Pacemaker does not know it */
+    bool abandoned; /* its server runs without Pacemaker and the replica */
+    bool listed;    /* others believe that it is online */
+    bool offers;    /* a promotion score */
+    bool unwanted;  /* a constraint forbids its promotion */
+    bool disabled;  /* or that it runs */
+    unsigned
+        paused;    /* for so many of its steps; UINT_MAX: also without faults */
+    bool stalled;  /* its pulse says that it cannot serve */
+    bool hangs;    /* and no action there gets any further */
+    bool witness;  /* it cannot have the database */
+    bool degraded; /* its last monitor said so */
     unsigned failed; /* actions */
     enum job job, ended;
     enum failover_result result;
@@ -69,9 +70,8 @@ struct cluster {
     bool fast; /* the resident processes run */
     bool
         fencing; /* Pacemaker waits for the fence device, and promotes nobody */
-    bool between_monitors; /* Pacemaker begins no action */
-    bool forgets;          /* faults also make Pacemaker forget a role */
-    bool marks;            /* faults also change marks, and announce stops */
+    bool forgets; /* faults also make Pacemaker forget a role */
+    bool marks;   /* faults also change marks, and announce stops */
     char question[DECISION_WHY_BYTES]; /* what a promoted node asks of people */
 };
 extern struct cluster cluster;

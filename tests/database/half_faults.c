@@ -1,5 +1,7 @@
 #include "tests/database/half_faults.h"
 
+#include <limits.h>
+
 #include "tests/database/residents.h"
 
 enum { STEPS = 2000 };
@@ -64,12 +66,12 @@ static bool lose_lease_to_hanging_successor(void)
 {
     struct machine *successor;
 
-    primary->server->side = 1;
+    primary->paused = UINT_MAX;
     if (!cluster_await(has_successor))
         return false;
     successor = node_named(record_successor(&cluster.record));
     successor->stalled = successor->hangs = true;
-    primary->server->side = 0;
+    primary->paused = 0;
     return true;
 }
 
@@ -79,8 +81,6 @@ static const char *back_to_primary(void)
     /* Otherwise the other standbys can do without the one that hangs. */
     if (cluster.policy.acks > 1)
         return NULL;
-    cluster.between_monitors = true;
-    cluster_steps(STEPS / 2);
     return lose_lease_to_hanging_successor() &&
                    cluster_await(primary_admits_clients) && cluster_serves() &&
                    !has_moved()
@@ -90,7 +90,7 @@ static const char *back_to_primary(void)
 
 static const char *on_to_next_standby(void)
 {
-    cluster.between_monitors = primary->stalled = true;
+    primary->stalled = true;
     return lose_lease_to_hanging_successor() && cluster_await(has_moved)
                ? NULL
                : "a successor that hangs does not give way to the next";

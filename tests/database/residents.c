@@ -1,5 +1,6 @@
 #include "tests/database/residents.h"
 
+#include <limits.h>
 #include <string.h>
 
 #include "agents/database/fast/resident_core.h"
@@ -70,7 +71,8 @@ static bool take(const struct machine *node)
     if (holder != NULL && holder != node) {
         struct resident *old = resident_of(holder);
 
-        if (cluster_has(holder) && renews(holder) && !model_is_unlucky(4))
+        if (cluster_has(holder) && holder->paused != UINT_MAX &&
+            renews(holder) && !model_is_unlucky(4))
             return false;
         if (old->now_ms < old->lease_until_ms)
             old->now_ms = old->lease_until_ms;

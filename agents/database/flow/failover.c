@@ -46,6 +46,13 @@ enum failover_successor failover_successor(const struct failover *failover,
                                              : FAILOVER_ANOTHER_NODE;
 }
 
+bool failover_may_cancel(const struct failover *failover,
+                         const struct record *record)
+{
+    return failover->writable && record_awaits_lease(record) &&
+           record_is_primary(record, failover->self);
+}
+
 int failover_read_view(struct failover *failover, struct fitness_view *view)
 {
     const struct record *record = &view->record;
@@ -85,7 +92,9 @@ static void find_primary(struct failover *failover,
             ? own
             : &view->health[node - record->nodes];
 
-    failover->successor = failover_successor(failover, record);
+    failover->successor = failover_may_cancel(failover, record)
+                              ? FAILOVER_NOBODY
+                              : failover_successor(failover, record);
     memcpy(failover->primary, record->primary, sizeof failover->primary);
     failover->overtaken =
         record->ending && failover->successor != FAILOVER_NOBODY;

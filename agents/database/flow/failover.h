@@ -113,10 +113,10 @@ struct failover {
 
     const struct failover_lease *step; /* within failover_step; else NULL */
     bool goes_ahead; /* within a promotion that is not Pacemaker's */
-    bool gives_up;   /* that promotion cannot succeed */
-    bool lingered;   /* the step has closed, and seen the next term begin */
-    bool confirms;   /* within failover_confirm */
-    bool chosen;     /* Pacemaker promotes this node */
+    bool gives_up; /* that promotion, or the primary's claim, cannot succeed */
+    bool lingered; /* the step has closed, and seen the next term begin */
+    bool confirms; /* within failover_confirm */
+    bool chosen;   /* Pacemaker promotes this node */
 };
 
 enum failover_result {

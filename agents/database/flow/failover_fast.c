@@ -284,9 +284,8 @@ static bool has_claim(const struct failover *failover,
 {
     const struct record *record = &view->record;
 
-    if (record_is_primary(record, failover->self)
-            ? !record_awaits_lease(record) || !failover->writable
-            : !may_succeed(failover, record, failover->step))
+    if (!failover_may_cancel(failover, record) &&
+        !may_succeed(failover, record, failover->step))
         return false;
     return record->ending ? displaces(failover, record)
                           : is_ready(failover, view, failover->self);
@@ -468,6 +467,7 @@ static enum failover_result tend_server(struct failover *failover,
     /* A takeover that has begun is completed. */
     if (!lease->managed && *record_successor(&record) == '\0')
         return FAILOVER_DONE;
+    failover->gives_up = promoted && claims;
     if (promoted)
         return failover_monitor_primary(failover);
     if (!record.ending && lease->has_role &&

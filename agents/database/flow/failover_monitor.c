@@ -173,7 +173,8 @@ static enum failover_result keep_serving(struct failover *failover,
     return FAILOVER_WAITS;
 }
 
-/* Its score is withheld from now on, so Pacemaker demotes it. */
+/* Its score is withheld from now on, so Pacemaker demotes it. But first a step tries to get the
+ * lease back. */
 static enum failover_result give_way(struct failover *failover,
                                      const struct record *record,
                                      const struct driver_status *status)
@@ -181,7 +182,14 @@ static enum failover_result give_way(struct failover *failover,
     const struct record_node *own = record_get(record, failover->self);
     enum failover_result result = FAILOVER_DONE;
 
-    if (status->writable || own == NULL || !own->final)
+    if (failover_may_cancel(failover, record) && !failover->gives_up) {
+        failover->state = HEALTH_PRIMARY;
+        return FAILOVER_DONE;
+    }
+    /* The successor's commits may be waiting for this node. */
+    if (!record->ending && own != NULL && own->member)
+        result = failover_monitor_standby(failover);
+    else if (status->writable || own == NULL || !own->final)
         result = failover_demote(failover, false);
     if (result != FAILOVER_DONE)
         return result;

@@ -54,6 +54,11 @@ enum failover_result failover_report(struct failover *failover, bool ending,
 enum failover_successor failover_successor(const struct failover *failover,
                                            const struct record *record);
 
+/* Whether this is the primary, and still writable, while a standby claims its lease. Its filter
+ * silences it, so it can keep its role until that is decided. */
+bool failover_may_cancel(const struct failover *failover,
+                         const struct record *record);
+
 /* --- failover_copy.c --- */
 
 /* Begins or continues a copy from the decision's node. FAILOVER_DONE: it is complete. */
