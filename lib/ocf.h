@@ -226,7 +226,7 @@ void ocf_explain(const struct ocf *ocf, const struct stall *stall);
 void ocf_log(const struct ocf *ocf, int priority, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* --- the parts, for the tests --- */
+/* --- the parts, for the tool and the tests --- */
 
 /* Whether `text` is good for `param`; then *number is its value (0 for STRING
  * and SELECT). 0, or RESULT_MALFORMED. */

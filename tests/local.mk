@@ -187,6 +187,7 @@ cluster_files = \
 	tests/cluster/database-health \
 	tests/cluster/database-restart \
 	tests/cluster/fast \
+	tests/cluster/fast-reports \
 	tests/cluster/fast-upgrade \
 	tests/cluster/serving \
 	tests/cluster/database-roles \

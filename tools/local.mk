@@ -74,6 +74,8 @@ libadmin_a_SOURCES = \
 	tools/facts/lost_slots.c tools/facts/lost_slots.h \
 	tools/facts/reports.c tools/facts/reports.h \
 	tools/facts/run.c tools/facts/run.h \
+	tools/facts/stalls.c \
+	tools/facts/stalls.h \
 	tools/help.c tools/help.h \
 	tools/metrics/databases.c tools/metrics/databases.h \
 	tools/metrics/documents.c tools/metrics/documents.h \

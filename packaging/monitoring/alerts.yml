@@ -37,6 +37,13 @@ groups:
           summary: "Too few standbys of {{ $labels.group }} are known to replicate."
           description: "Type: hotwarm explain {{ $labels.group }}"
 
+      - alert: HotwarmDatabaseStalls
+        expr: max without (instance, node) (hotwarm_database_stall_seconds) >= 10
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.group }} has a hung server, a stalled disk or no link on {{ $labels.member }}."
+          description: "Type: hotwarm explain {{ $labels.group }} {{ $labels.member }}"
+
       - alert: HotwarmMemberFaulty
         expr: min without (instance, node) (hotwarm_member_faulty) == 1
         for: 5m

@@ -258,6 +258,16 @@ tests:
         eval_time: 20m
         exp_samples: [{labels: '{alertname="HotwarmPacemakerDown",group="bad"}', value: 1}]
 
+  - name: DatabaseStalls, not for a snapshot's brief freeze
+    interval: 1m
+    input_series:
+      - {series: 'hotwarm_database_stall_seconds{node="a",group="bad"}', values: _x20 15}
+      - {series: 'hotwarm_database_stall_seconds{node="a",group="good"}', values: _x20 3}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="HotwarmDatabaseStalls",group="bad"}', value: 1}]
+
   - name: NoQuorum
     interval: 1m
     input_series:

@@ -98,7 +98,7 @@ class Node:
         until(lambda: self.set("first", group), "the daemon takes writes")
         return process
 
-    def database(self, state, why="", primary="primary", failover="fenced"):
+    def database(self, state, why="", primary="primary", failover="fenced", stall=""):
         """Adds the database db, with its record in kv. Node 2 is its standby, and reports so."""
         names = {"odd": quoteattr("beta"), "dir": self.dir, "secret": SECRET}
         database = DATABASE.replace("</instance_attributes>",
@@ -111,6 +111,7 @@ class Node:
             "hotwarm:database:db", "format 1\nterm 1\nprimary alpha\nacks 1\nnode alpha 1 - -\nnode beta 1 member -\n",
             "hotwarm:health:db:alpha", f"state {primary}\nterm 1\npromoted 1\nfitness 2\n",
             "hotwarm:health:db:beta", f"state {state}\nterm 1\nfitness 2\nwhy {why}\n",
+            "hotwarm:stall:db:beta", stall,
             "hotwarm:details:db:alpha", "at 1\nlag beta 4096 -1 1500\n",
             "hotwarm:settings:db:alpha", "pending port\n"],
             check=True, stdout=subprocess.DEVNULL)

@@ -5,9 +5,10 @@
 
 #include "lib/buf.h"
 #include "tools/facts/failovers.h"
+#include "tools/facts/fast.h"
 #include "tools/facts/fencing.h"
 
-enum { FEWEST = 3, FEWEST_DAYS = 30, FAILED_MIN = 5 };
+enum { FEWEST = 3, FEWEST_DAYS = 30, FAILED_MIN = 5, FAST_SWITCH_MS = 300 };
 
 struct sums {
     double span_s;
@@ -126,6 +127,12 @@ static void offer_database(struct inputs *inputs, const struct group *group,
         group_free(&holder);
     }
     inputs_offer(inputs, INPUT_MODE, INPUTS_GROUP, 0);
+    if (fast_reaches_clients(group->cluster, group->resource)) {
+        inputs_offer(inputs, INPUT_DETECTION, INPUTS_GROUP,
+                     (double)fast_lease_ms(group->resource) / 1000);
+        inputs_offer(inputs, INPUT_SWITCH, INPUTS_GROUP,
+                     FAST_SWITCH_MS / 1000.0);
+    }
     if (cluster_needs_members(group->resource) ||
         strcmp(cluster_parameter(group->resource, "on_possible_loss"),
                "promote") == 0)

@@ -4,6 +4,7 @@
 #include "tools/facts/corosync.h"
 #include "tools/facts/database.h"
 #include "tools/facts/diagnose.h"
+#include "tools/facts/fast.h"
 #include "tools/facts/lines.h"
 #include "tools/output/findings.h"
 #include "tools/output/report.h"
@@ -81,6 +82,12 @@ static bool check_votes(const struct check *check, const struct group *group,
 static void check_serving(struct check *check, const struct group *group,
                           const struct others *others)
 {
+    const char *loss =
+        cluster_is_asynchronous(group->resource)
+            ? " Its last writes may be lost, because it does not wait "
+              "for standbys."
+            : "";
+
     if (others->serving > 0)
         findings_add(check->result, CHECK_OTHERS_SERVE, group->name);
     else if (others->able == NULL && others->unreported == 0)
@@ -100,16 +107,16 @@ static void check_serving(struct check *check, const struct group *group,
             check->result, CHECK_FOLLOWS, group->name,
             tree_get_text(cluster_anchor(group->cluster, group->resource),
                           "name"));
+    else if (tree_get_flag(group->tree, "fast") &&
+             fast_reaches_clients(group->cluster, group->resource))
+        findings_add(check->result, CHECK_SERVES_FAST, group->name,
+                     RULES_NUMBER(fast_lease_ms(group->resource)), loss,
+                     group->name, tree_get_text(others->able, "node"));
     else
-        findings_add(
-            check->result, CHECK_SERVES_HERE, group->name,
-            RULES_FORMAT("%.1f", (double)check->detection_ms / 1000),
-            cluster_is_asynchronous(group->resource)
-                ? " Its last writes may be lost, because it does not wait "
-                  "for standbys."
-                : "",
-            tree_get_text(group->resource, "name"),
-            tree_get_text(others->able, "node"));
+        findings_add(check->result, CHECK_SERVES_HERE, group->name,
+                     RULES_FORMAT("%.1f", (double)check->detection_ms / 1000),
+                     loss, tree_get_text(group->resource, "name"),
+                     tree_get_text(others->able, "node"));
 }
 
 /* For a database's standby that replicates, or may do so. */

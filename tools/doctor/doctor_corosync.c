@@ -1,6 +1,7 @@
 
 #include "tools/doctor/doctor.h"
 #include "tools/facts/corosync.h"
+#include "tools/facts/fast.h"
 
 enum {
     AFTER_MS =
@@ -9,15 +10,15 @@ enum {
     SHORTEST_MS = 1100 /* to detection: a token of 500 ms */
 };
 
-static void check_token(json_t *result, const json_t *corosync,
-                        uint64_t wanted_ms)
+static void check_token(json_t *result, const json_t *cluster,
+                        const json_t *corosync, uint64_t wanted_ms)
 {
     uint64_t detection_ms = corosync_detection_ms(corosync);
     uint64_t token_ms = (wanted_ms - AFTER_MS) * 10 / 22 / 10 * 10;
     const char *consensus =
         tree_has(corosync, "totem.consensus") ? " consensus=" : "";
 
-    if (detection_ms + AFTER_MS > wanted_ms)
+    if (detection_ms + AFTER_MS > wanted_ms && !fast_covers_cluster(cluster))
         findings_add(
             result, DOCTOR_TOKEN_LONG, NULL, RULES_NUMBER(detection_ms),
             RULES_NUMBER(wanted_ms),
@@ -59,7 +60,7 @@ void doctor_corosync(json_t *result, const json_t *cluster, uint64_t wanted_ms)
 
     if (json_object_size(corosync) == 0)
         return;
-    check_token(result, corosync, wanted_ms);
+    check_token(result, cluster, corosync, wanted_ms);
     check_quorum(result, cluster, corosync);
     if (tree_is(corosync, "totem.crypto_cipher", "none") ||
         (!tree_has(corosync, "totem.crypto_cipher") &&

@@ -215,10 +215,11 @@ static void check_with_group(const struct subject *at)
 
 static void check_address(const struct subject *at)
 {
-    const json_t *anchor = cluster_anchor(at->cluster, at->resource);
+    const json_t *anchor = has_parameter(at->resource, "follows", "")
+                               ? cluster_anchor(at->cluster, at->resource)
+                               : NULL;
 
     if (cluster_promoted_max(anchor) > 0 &&
-        has_parameter(at->resource, "follows", "") &&
         !tree_is(anchor, "agent", "balancer"))
         need_order(at, anchor, "promote", "start");
     /* The order that was just advised would form a loop with that one. */

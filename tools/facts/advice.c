@@ -153,6 +153,22 @@ static void of_replica_group(const struct group *group)
 
 /* ---- what the agents wait for ---- */
 
+/* A server that waits for its disk cannot be demoted. */
+static void of_stall(const struct group *group)
+{
+    const char *node = tree_get_text(group->stalled, "node");
+
+    if (group->stalled == NULL)
+        return;
+    if (group->relief == NULL)
+        advice_set(group, ADVICE_STALL, node,
+                   tree_get_text(group->stalled, "command"));
+    else if (tree_is(group->stalled, "stall", "disk"))
+        advice_set(group, ADVICE_STALL_FENCE, node);
+    else
+        advice_set(group, ADVICE_STALL_MOVE, node, group->name, group->relief);
+}
+
 static void of_data(const struct group *group)
 {
     const json_t *strict = tree_find(group->tree, "members", "rule",
@@ -228,7 +244,7 @@ static void of_rest(const struct group *group)
 void advice_add(const struct group *group)
 {
     static void (*const checks[])(const struct group *group) = {
-        of_cluster, of_database,  of_replica_group,
+        of_cluster, of_database,  of_replica_group, of_stall,
         of_data,    of_promotion, of_rest};
 
     if (tree_get_flag(group->tree, "serving"))

@@ -466,6 +466,12 @@ static long long score_of(const json_t *constraint, const char *attribute)
 
 json_t *cluster_anchor(const json_t *cluster, const json_t *resource)
 {
+    json_t *followed = tree_find(cluster, "resources", "name",
+                                 cluster_parameter(resource, "follows"));
+
+    if (tree_is(resource, "agent", "vip") && tree_get_flag(resource, "clone") &&
+        cluster_is_database(followed))
+        return followed;
     TREE_EACH (colocation, cluster, "colocations") {
         json_t *with =
             cluster_resource(cluster, tree_get_text(colocation, "with-rsc"));

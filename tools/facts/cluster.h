@@ -131,7 +131,8 @@ bool cluster_serves(const json_t *cluster, const json_t *resource,
 bool cluster_names(const json_t *constraint, const char *attribute,
                    const json_t *resource);
 
-/* The resource that it must be with: that one decides where both are. NULL: none of ours. */
+/* The resource that it must be with, by a constraint or as an address that follows: that one
+ * decides where both are. NULL: none of ours. */
 json_t *cluster_anchor(const json_t *cluster, const json_t *resource);
 
 /* The constraint that keeps it from serving there; the one that prefers a node. NULL:

@@ -14,6 +14,7 @@
 #include "tools/facts/lost_slots.h"
 #include "tools/facts/remedy.h"
 #include "tools/facts/reports.h"
+#include "tools/facts/stalls.h"
 
 /* One failure is usual when a donor is lost, or a rewind or copy_command gives way to a copy. */
 enum { COPIES_TO_ERROR = 2 };
@@ -565,7 +566,8 @@ void database_amend(struct group *group, const char *run_dir)
             primary = at;
     }
     tree_flag(group->tree, "serving", primary.member != NULL);
-    if (primary.member != NULL)
+    stalls_take(group, view.reply);
+    if (primary.member != NULL && group->stalled == NULL)
         judge_strict(&primary);
     if (primary.member != NULL && tree_get_flag(group->tree, "serving"))
         judge_redundancy(&primary);

@@ -28,7 +28,7 @@
  *      no-report, busy, foreign, copying, copy-fails, not-replicating, not-ready,
  *      writes-wait, nofailover
  *
- *   Positions, lag and settings: reports.h.
+ *   Positions, lag and settings: reports.h. Hangs, stalled disks and lost links: stalls.h.
  *
  * INVARIANTS (tests/tool/databases, tests/cluster/database-health)
  *   What is not known is never sound or redundant.

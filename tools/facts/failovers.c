@@ -18,6 +18,8 @@
 enum {
     SKEW_MS = 1000, /* by which an alert may seem to come after its failover */
     SAME_MS = 3600000, /* records of one failover are not further apart */
+    NOTICED_MS =
+        10000, /* for Pacemaker to act on a failure, beyond Corosync's time */
     USUAL_OF = 9
 };
 
@@ -195,19 +197,44 @@ static uint64_t time_still_served_ms(const struct reading *reading,
                  json_object_get(reading->cluster, "corosync"));
 
     return strcmp(event_get(event, "cause"), "node-lost") == 0 &&
-                   left_ms > detection_ms
+                   !has(event, "lease") && left_ms > detection_ms
                ? left_ms - detection_ms
                : 0;
+}
+
+/* A standby that wins the lease knows only that the primary is silent. Later events tell why. */
+static const char *cause_of(const struct reading *reading, size_t place,
+                            const struct event *failover)
+{
+    const char *cause = event_get(failover, "cause"),
+               *old = event_get(failover, "old");
+    uint64_t end_ms =
+        failover->at_ms + NOTICED_MS +
+        corosync_detection_ms(json_object_get(reading->cluster, "corosync"));
+    struct event event;
+
+    if (strcmp(cause, "silent") != 0 || !has(failover, "lease") ||
+        has(failover, "stall"))
+        return cause;
+    while (++place < reading->count && reading->marks[place].at_ms <= end_ms) {
+        event_at(reading, place, &event);
+        if (event.kind == EVENT_NODE_LOST &&
+            strcmp(event_get(&event, "target"), old) == 0)
+            return "node-lost";
+        if (strcmp(event_get(&event, "host"), old) == 0)
+            return event.kind == EVENT_FAILED ? "server-failed" : cause;
+    }
+    return cause;
 }
 
 static void add_database_failover(const struct reading *reading, size_t place,
                                   const struct event *event)
 {
-    const char *cause = event_get(event, "cause");
+    const char *cause = cause_of(reading, place, event);
+    bool by_corosync = strcmp(cause, "node-lost") == 0 && !has(event, "lease");
     const struct {
         const char *field, *name, *owner;
-    } phases[] = {{"left_ms", "detected",
-                   strcmp(cause, "node-lost") == 0 ? "corosync" : "hotwarm"},
+    } phases[] = {{"left_ms", "detected", by_corosync ? "corosync" : "hotwarm"},
                   {"fenced_ms", "fenced", "fencing"},
                   {"demoted_ms", "demoted", "hotwarm"},
                   {"asked_ms", "decided", "pacemaker"},
@@ -224,6 +251,8 @@ static void add_database_failover(const struct reading *reading, size_t place,
     json_t *failover = dated(event->at_ms + served_ms);
     tree_number(failover, "seq", event_get_number(event, "seq"));
     tree_string(failover, "cause", cause);
+    if (has(event, "stall"))
+        tree_string(failover, "stall", event_get(event, "stall"));
     tree_string(failover, "from", event_get(event, "old"));
     tree_string(failover, "to", event_get(event, "host"));
     for (size_t i = 0; i < sizeof phases / sizeof phases[0]; i++) {
@@ -407,6 +436,11 @@ bool failovers_usual_gap(const json_t *history, const char *cause,
 
 const char *failovers_cause(const json_t *failover)
 {
+    if (tree_has(failover, "stall"))
+        return tree_is(failover, "stall", "disk") ? "had a stalled disk"
+               : tree_is(failover, "stall", "link")
+                   ? "lost its link to the clients"
+                   : "had a server that hung";
     return tree_is(failover, "cause", "node-lost")       ? "was lost"
            : tree_is(failover, "cause", "daemon-ended")  ? "lost its daemon"
            : tree_is(failover, "cause", "server-failed") ? "lost its server"

@@ -9,6 +9,7 @@
  *      since                the same, for people; only from failovers_read
  *      events[]             at_ms, time, kind, node (the reporter), text
  *      failovers[]          at_ms, time; cause, from, to, seq, gap_ms (daemon/watch/outage.h)
+ *         stall             why a database's primary was silent: server, disk or link
  *         phases[]          name, owner, after_ms (its end, from the beginning), took_ms
  *
  *      phase         ends when                                  owner

@@ -2,9 +2,11 @@
 
 #include <string.h>
 
+#include "lib/lease_limits.h"
+#include "lib/ocf.h"
 #include "tools/facts/run.h"
 
-enum { FEWEST_VOTERS = 3 };
+enum { FEWEST_VOTERS = 3, DEFAULT_LEASE_MS = 400 };
 
 bool fast_is_set(const json_t *database)
 {
@@ -21,6 +23,56 @@ const char *fast_obstacle(const json_t *database, const json_t *group,
     if (!cluster_needs_members(database))
         return "its replication is asynchronous";
     return servers < 2 ? "it has no standby" : NULL;
+}
+
+bool fast_reaches_clients(const json_t *cluster, const json_t *database)
+{
+    const json_t *group =
+        cluster_group(cluster, cluster_parameter(database, "replica_group"));
+
+    TREE_EACH (other, cluster, "resources") {
+        if (cluster_anchor(cluster, other) == database &&
+            cluster_is_single(other))
+            return false;
+    }
+    return fast_is_set(database) && group != NULL &&
+           fast_obstacle(database, group,
+                         cluster_expected_voters(cluster, group),
+                         cluster_instances(cluster, database)) == NULL;
+}
+
+static bool waits_for_corosync(const json_t *cluster, const json_t *resource)
+{
+    if (cluster_is_database(resource))
+        return !fast_reaches_clients(cluster, resource);
+    return cluster_is_single(resource) ||
+           (tree_is(resource, "agent", "replica") &&
+            (cluster_expected_voters(cluster, resource) < FEWEST_VOTERS ||
+             strcmp(cluster_parameter(resource, "lanes"), "off") == 0));
+}
+
+bool fast_covers_cluster(const json_t *cluster)
+{
+    bool any = false;
+
+    TREE_EACH (resource, cluster, "resources") {
+        if (waits_for_corosync(cluster, resource))
+            return false;
+        any |= cluster_is_database(resource);
+    }
+    return any;
+}
+
+uint64_t fast_lease_ms(const json_t *database)
+{
+    static const struct ocf_param lease = {
+        .type = OCF_TYPE_TIME, .min = LEASE_MIN_MS, .max = LEASE_MAX_MS};
+    int64_t ms;
+
+    return ocf_parse(&lease, cluster_parameter(database, "failover_timeout"),
+                     &ms) == 0
+               ? (uint64_t)ms
+               : DEFAULT_LEASE_MS;
 }
 
 bool fast_has_nftables(void)

@@ -45,6 +45,9 @@ struct group {
     const char *fullest, *contesting;
     const json_t
         *successor; /* the member that takes over ahead of Pacemaker, or NULL */
+    const json_t *stalled; /* the primary, if it has a stall (stalls.h) */
+    const char
+        *relief; /* a node that could take over from it, but only if told to */
     char state_dir[COMMAND_DIR_BYTES];
     json_t *reports; /* HOTWARM REPORT of each replica that answered */
     json_t *details; /* of a database: reports.h */

@@ -15,7 +15,7 @@
 #include "tools/facts/lines.h"
 
 enum {
-    PARTS = REPORTS_WATCHES + 1,
+    PARTS = REPORTS_STALL + 1,
     ASK_MS = 3000,
     REFRESH_MS = 15000,
     PAUSE_MS = 200,
@@ -55,7 +55,9 @@ int reports_ask(const struct group *group, const char *run_dir,
         tree_text(command, NULL, DETAILS_KEY, group->name, node);
         tree_text(command, NULL, DETAILS_SETTINGS_KEY, group->name, node);
         tree_text(command, NULL, HEALTH_WATCHES_KEY, group->name, node);
+        tree_text(command, NULL, STALL_KEY, group->name, node);
     }
+    tree_text(command, NULL, STALLS_KEY, group->name);
     tree_text(command, NULL, RECORD_FALLBACK_KEY, group->name);
     return ask(group, run_dir, command, reply);
 }
@@ -77,6 +79,13 @@ const char *reports_record(const redisReply *reply)
 const char *reports_fallback(const redisReply *reply)
 {
     return reply != NULL ? text_at(reply, reply->elements - 1) : "";
+}
+
+uint64_t reports_stall_moves(const redisReply *reply)
+{
+    return reply != NULL
+               ? strtoull(text_at(reply, reply->elements - 2), NULL, 10)
+               : 0;
 }
 
 const char *reports_text(const redisReply *reply, size_t member,

@@ -22,7 +22,8 @@ enum reports_part {
     REPORTS_HEALTH,
     REPORTS_DETAILS,
     REPORTS_SETTINGS,
-    REPORTS_WATCHES
+    REPORTS_WATCHES,
+    REPORTS_STALL
 };
 
 /* Reads the record and all reports at one moment. Returns as ctl_ask. */
@@ -34,6 +35,9 @@ const char *reports_record(const redisReply *reply);
 const char *reports_fallback(const redisReply *reply);
 const char *reports_text(const redisReply *reply, size_t member,
                          enum reports_part part);
+
+/* The recent failovers that count for the limit on those after a stall. */
+uint64_t reports_stall_moves(const redisReply *reply);
 
 /* The history in a text of details. False: it has none. */
 bool reports_history(const char *details, struct position *history);

@@ -35,8 +35,9 @@ static void add_states(const struct search *search, const struct group *group,
                       strcmp(record->primary, node) == 0;
         tree_string(member, "health", health_state_name(health.state));
         tree_string(member, "role", serves ? "promoted" : "unpromoted");
-        tree_flag(member, "serves", serves);
-        tree_flag(member, "sound", health_replicates(&health, record));
+        bool well = *reports_text(reply, member_at, REPORTS_STALL) == '\0';
+        tree_flag(member, "serves", well && serves);
+        tree_flag(member, "sound", well && health_replicates(&health, record));
     }
     tree_flag(group->tree, "serving",
               tree_count(group->tree, "members", "serves") > 0);

@@ -39,6 +39,8 @@ const struct family families[] = {
      "Why the resource cannot serve on that node."},
     {"database_health", FAMILY_TEXT, SUBJECT_MEMBER, "health",
      "What that node reports, such as streaming."},
+    {"database_stall_seconds", FAMILY_GAUGE, SUBJECT_MEMBER, "stall_ms",
+     "How long that node has had a hung server, a stalled disk or no link."},
     {"database_synchronous", FAMILY_GAUGE, SUBJECT_MEMBER, "synchronous",
      "1 if commits may wait for that standby."},
     {"database_pending_restart", FAMILY_GAUGE, SUBJECT_MEMBER,

@@ -13,7 +13,7 @@
 #include "build-config.h"
 #include "lib/buf.h"
 
-enum { RECENT_MS = 400, END_MS = 1000, PAUSE_MS = 1, MOVES = 3 };
+enum { RECENT_MS = 400, END_MS = 1000, PAUSE_MS = 1 };
 
 #define MOVES_LAST_S "600"
 
@@ -133,7 +133,8 @@ bool pulse_may_move(struct record_store_conn *store)
     const struct redisReply *reply =
         GROUP_QUERY(store, "GET", GROUP_KEY(store, STALLS_KEY, NULL));
 
-    return reply != NULL && strtol(record_store_text(reply), NULL, 10) < MOVES;
+    return reply != NULL &&
+           strtol(record_store_text(reply), NULL, 10) < PULSE_MOVES;
 }
 
 /* A transaction, so that the counter is never left without its expiry. */

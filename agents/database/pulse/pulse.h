@@ -39,6 +39,7 @@ bool pulse_is_noted(struct record_store_conn *store, const char *node);
 
 /* The rate limit: three failovers for such faults, and then none until ten minutes have passed
  * since the first. False also if the group does not answer. */
+enum { PULSE_MOVES = 3 };
 bool pulse_may_move(struct record_store_conn *store);
 void pulse_count_move(struct record_store_conn *store);
 

@@ -17,6 +17,15 @@ enum {
 struct heard {
     uint64_t term, at_ms, left_ms, demoted_ms, asked_ms;
     char cause[32], node[RECORD_NAME_BYTES];
+    /* An older agent leaves these out. */
+    unsigned flags;
+    char stall[16];
+};
+
+enum {
+    BY_LEASE =
+        1,    /* a standby has noticed the failure by the end of the lease */
+    AHEAD = 2 /* the last attempt to promote was not Pacemaker's */
 };
 
 /* It has a connection of its own, so that the action's own stays open, and keeps its deadline. */
@@ -43,9 +52,10 @@ static bool read_heard(struct note *note)
 
     if (sscanf(record_store_text(GROUP_ASK(&note->store, "GET", key)),
                "%" SCNu64 " %" SCNu64 " %" SCNu64 " %" SCNu64 " %" SCNu64
-               " %31s %127s",
+               " %31s %127s %u %15s",
                &heard->term, &heard->at_ms, &heard->left_ms, &heard->demoted_ms,
-               &heard->asked_ms, heard->cause, heard->node) != 7)
+               &heard->asked_ms, heard->cause, heard->node, &heard->flags,
+               heard->stall) < 7)
         *heard = (struct heard){.cause = NO_CAUSE};
     return note->store.ctl != NULL;
 }
@@ -56,9 +66,10 @@ static void write_heard(struct note *note, const struct heard *heard)
 
     snprintf(text, sizeof text,
              "%" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64
-             " %s %s",
+             " %s %s %u %s",
              heard->term, heard->at_ms, heard->left_ms, heard->demoted_ms,
-             heard->asked_ms, heard->cause, heard->node);
+             heard->asked_ms, heard->cause, heard->node, heard->flags,
+             heard->stall);
     GROUP_ASK(&note->store, "SET", GROUP_KEY(&note->store, HEARD_KEY, NULL),
               text);
 }
@@ -108,6 +119,51 @@ static void take_note(struct action *action, enum failover_result result,
 
 /* --- a failover --- */
 
+/* If that primary stalls now, it last took writes when the stall began. */
+static bool take_stall(struct note *note, struct heard *heard)
+{
+    const char *key = GROUP_KEY(&note->store, STALL_KEY, heard->node);
+
+    return sscanf(record_store_text(GROUP_ASK(&note->store, "GET", key)),
+                  "%15s %" SCNu64, heard->stall, &heard->at_ms) == 2;
+}
+
+/* 0: unknown, as in an action of Pacemaker. */
+static uint64_t last_renewal_ms(const struct action *action)
+{
+    return action->heard_ms != 0
+               ? event_now_ms() - (ocf_now_ms() - action->heard_ms)
+               : 0;
+}
+
+/* What the first node that tries to take over knows of a failure. */
+static void date_failure(struct note *note)
+{
+    const struct failover *failover = &note->action->failover;
+    struct heard *heard = &note->heard;
+    uint64_t renewed_ms = last_renewal_ms(note->action);
+
+    if (is(heard->cause, NO_CAUSE)) {
+        /* The primary may have lost only this voter, long before its last monitor. */
+        if (!take_stall(note, heard) && renewed_ms > heard->at_ms) {
+            heard->at_ms = renewed_ms;
+            heard->stall[0] = '\0';
+        }
+        snprintf(
+            heard->cause, sizeof heard->cause, "%s",
+            heard->stall[0] != '\0' ||
+                    failover->is_online(failover->online_context, heard->node)
+                ? "silent"
+                : "node-lost");
+    } else if (renewed_ms != 0 && renewed_ms < heard->at_ms) {
+        heard->at_ms = renewed_ms;
+    }
+    if (renewed_ms != 0)
+        heard->flags |= BY_LEASE;
+    if (failover->goes_ahead && heard->left_ms == 0)
+        heard->left_ms = failover->now_ms;
+}
+
 /* The alert agent's file is on each node, but only the group reaches the node that was lost. */
 static uint64_t take_alerts(struct heard *heard)
 {
@@ -122,7 +178,8 @@ static uint64_t take_alerts(struct heard *heard)
             continue;
         if (event.kind == EVENT_NODE_LOST && heard->left_ms == 0) {
             heard->left_ms = event.at_ms;
-            snprintf(heard->cause, sizeof heard->cause, "node-lost");
+            if (heard->stall[0] == '\0')
+                snprintf(heard->cause, sizeof heard->cause, "node-lost");
         }
         if (event.kind == EVENT_FENCED && fenced_ms == 0)
             fenced_ms = event.at_ms;
@@ -153,10 +210,15 @@ static void append_failover(struct note *note)
     event_add(&event, "cause", last->cause);
     event_add(&event, "old", last->node);
     event_add_number(&event, "seq", note->record.term);
+    if (last->stall[0] != '\0')
+        event_add(&event, "stall", last->stall);
+    if ((last->flags & BY_LEASE) != 0)
+        event_add_number(&event, "lease", 1);
     add_time(&event, "left_ms", last->left_ms);
     add_time(&event, "fenced_ms", fenced_ms);
     add_time(&event, "demoted_ms", last->demoted_ms);
-    add_time(&event, "asked_ms", last->asked_ms);
+    if ((last->flags & AHEAD) == 0)
+        add_time(&event, "asked_ms", last->asked_ms);
     add_time(&event, "gap_ms", note->now_ms);
     append(note, &event, event.at_ms);
 }
@@ -187,11 +249,10 @@ static void asked(struct note *note)
         (is(heard->cause, NO_CAUSE) && last->final &&
          last->term >= heard->term))
         return;
-    if (is(heard->cause, NO_CAUSE))
-        snprintf(heard->cause, sizeof heard->cause, "%s",
-                 failover->is_online(failover->online_context, heard->node)
-                     ? "silent"
-                     : "node-lost");
+    if (heard->asked_ms == 0 && !is(heard->cause, "planned"))
+        date_failure(note);
+    heard->flags =
+        (heard->flags & BY_LEASE) | (failover->goes_ahead ? AHEAD : 0);
     heard->asked_ms = failover->now_ms;
     write_heard(note, heard);
 }
@@ -205,6 +266,9 @@ static void serves(struct note *note)
     if (!is(note->record.primary, note->action->self))
         return;
     snprintf(now.node, sizeof now.node, "%s", note->record.primary);
+    /* The stall's own key does not outlast the fencing of this node. */
+    if (note->heard.term == now.term)
+        take_stall(note, &now);
     write_heard(note, &now);
     if (note->heard.term == now.term)
         return;
@@ -228,12 +292,21 @@ static bool set_cause(struct note *note)
         !is(heard->node, note->action->self) || heard->demoted_ms != 0 ||
         heard->asked_ms != 0)
         return false;
+    /* A successor is about to write the key. */
+    if ((broken || hung) && *record_successor(&note->record) != '\0')
+        return false;
     if (!is(heard->cause, NO_CAUSE))
         return true;
+    if (take_stall(note, heard))
+        hung = true;
+    else if (!broken && !hung)
+        heard->stall[0] = '\0';
+    else
+        hung = hung || heard->stall[0] != '\0';
     snprintf(heard->cause, sizeof heard->cause, "%s",
-             broken ? "server-failed"
-             : hung ? "silent"
-                    : "planned");
+             hung     ? "silent"
+             : broken ? "server-failed"
+                      : "planned");
     if (!hung)
         heard->at_ms = began_ms;
     if (broken || hung)
@@ -247,12 +320,28 @@ static void failed(struct note *note)
         write_heard(note, &note->heard);
 }
 
+/* A standby can take over before the primary's node has run any action. */
+static void append_late_exit(struct note *note)
+{
+    const struct record_node *own =
+        record_get(&note->record, note->action->self);
+    struct event event;
+
+    if (note->result != FAILOVER_FAILED || own == NULL || own->final ||
+        own->member || note->heard.demoted_ms != 0)
+        return;
+    event_make(&event, EVENT_FAILED, "the server has ended");
+    append(note, &event, note->now_ms);
+}
+
 static void demoted(struct note *note)
 {
     struct event event;
 
-    if (!set_cause(note))
+    if (!set_cause(note)) {
+        append_late_exit(note);
         return;
+    }
     note->heard.demoted_ms = note->now_ms;
     write_heard(note, &note->heard);
     event_make(&event, EVENT_DEMOTED, "it is no longer the primary");

@@ -3,18 +3,21 @@
  * WHAT
  *   Only the tool reads it, and no decision of an agent depends on it. The list
  *   hotwarm:events:RESOURCE has the last EVENTS_KEPT lines of lib/event.h: started, demoted,
- *   promoted and failover. `host` is the node that wrote the line.
+ *   promoted, failover, and failed for the dead server of a primary that was already replaced.
+ *   `host` is the node that wrote the line.
  *
  *   hotwarm:heard:RESOURCE tells when the last primary was known to take writes. Its demotion
  *   and the next promotion add to that, and the next primary makes a failover of it, which is
  *   dated by its beginning. Fields in ms count from there, by the clocks of both nodes:
  *
  *      cause        planned, server-failed, silent, node-lost
+ *      stall        with silent: server, disk or link (STALL_KEY). Its beginning is the date
+ *      lease        1: a standby won the lease. Without a stall, its last renewal is the date
  *      old, seq     the last primary; the new term
- *      left_ms      its failure was noticed; of a lost node, only with the alert agent
+ *      left_ms      its failure was noticed; of a lost node, only by the lease or the alert agent
  *      fenced_ms    only with the alert agent
  *      demoted_ms   it was read-only or dead
- *      asked_ms     Pacemaker began to promote this node
+ *      asked_ms     Pacemaker began to promote this node, unless that went ahead
  *      gap_ms       this node took writes
  *
  * INVARIANTS (tests/ocf/run-details)
