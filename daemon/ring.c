@@ -61,7 +61,8 @@ static void on_cpg(void *context, struct core_member sender,
     struct ring *ring = context;
 
     if (!lanes_on_word(&ring->lanes, sender, bytes, len) &&
-        !ring->aside(ring->aside_context, sender, bytes, len))
+        !ring->aside(ring->aside_context, sender, bytes, len) &&
+        !ring->lease(ring->lease_context, sender, bytes, len))
         ring_deliver(ring, sender, bytes, len, false);
 }
 

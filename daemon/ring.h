@@ -35,7 +35,7 @@ struct ring {
     bool (*aside)(void *context, struct core_member sender,
                   const uint8_t *bytes, size_t len);
     void *aside_context;
-    /* Likewise for a message of a lane. */
+    /* Likewise, and also for a message of a lane. */
     bool (*lease)(void *context, struct core_member sender,
                   const uint8_t *bytes, size_t len);
     void *lease_context;

@@ -190,6 +190,7 @@ cluster_files = \
 	tests/cluster/fast-reports \
 	tests/cluster/fast-upgrade \
 	tests/cluster/serving \
+	tests/cluster/witness \
 	tests/cluster/database-roles \
 	tests/cluster/database-upgrade \
 	tests/cluster/databases \

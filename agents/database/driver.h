@@ -49,6 +49,8 @@ enum { DRIVER_TROUBLE_BYTES = 256, DATABASE_PORTS_BYTES = 96 };
 
 /* A client waits this long for a standby before the primary continues without it. */
 #define DRIVER_PATIENCE_MS 3000
+/* The same, if that standby shows another sign of a failure. */
+#define DRIVER_DOUBT_MS 1000
 
 struct details;
 struct inventory;

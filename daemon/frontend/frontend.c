@@ -58,6 +58,8 @@ struct session_facts frontend_facts(const struct frontend *frontend,
         .options = frontend->options,
         .pubsub = &frontend->connections.pubsub,
         .stats = &frontend->stats,
+        .list_silent = frontend->list_silent,
+        .lease_context = frontend->lease_context,
     };
 
     return facts;

@@ -47,6 +47,8 @@ struct frontend {
     /* Likewise for HOTWARM LEASE, which it always takes. */
     void (*lease)(void *context, uint64_t request, const struct core_arg *argv,
                   size_t argc, struct buf *reply);
+    /* As in struct session_facts. */
+    void (*list_silent)(void *context, struct buf *text);
     void *lease_context;
     /* The frontend's. */
     struct server *server;

@@ -75,6 +75,11 @@ void session_status(const struct session_facts *facts, struct buf *reply)
     struct buf text = {0};
 
     session_status_lines(facts, &text);
+    if (facts->list_silent != NULL) {
+        buf_printf(&text, "silent:");
+        facts->list_silent(facts->lease_context, &text);
+        buf_printf(&text, "\r\n");
+    }
     reply_bulk(reply, text.data, text.len);
     buf_free(&text);
 }

@@ -48,6 +48,9 @@ struct session_facts {
     const struct options *options;
     const struct pubsub *pubsub;
     const struct stats *stats;
+    /* Appends the node ids of the voters that leave requests for a lease unanswered. */
+    void (*list_silent)(void *context, struct buf *text);
+    void *lease_context;
 };
 
 enum session_answered {

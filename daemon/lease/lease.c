@@ -9,7 +9,8 @@ enum {
     ASKS = 0,
     AGREES = 1,
     RELEASES = 2,
-    LATELY_MS = 2000
+    LATELY_MS = 2000,
+    OVERDUE_MS = 200 /* after the time that was asked for */
 };
 
 /* --- promises --- */
@@ -101,6 +102,38 @@ static void on_request(struct lease *lease, uint32_t sender, uint8_t type,
     buf_free(&message);
 }
 
+/* --- voters that do not answer --- */
+
+static void expect_answer(struct lease *lease, uint32_t node, uint64_t due_ms)
+{
+    struct lease_debt *oldest = &lease->debts[0];
+
+    for (size_t i = 0; i < LEASE_DEBTS; i++) {
+        if (lease->debts[i].node == node)
+            return;
+        if (lease->debts[i].due_ms < oldest->due_ms)
+            oldest = &lease->debts[i];
+    }
+    *oldest = (struct lease_debt){node, due_ms};
+}
+
+static void note_heard(struct lease *lease, uint32_t node)
+{
+    for (size_t i = 0; i < LEASE_DEBTS; i++) {
+        if (lease->debts[i].node == node)
+            lease->debts[i] = (struct lease_debt){0, 0};
+    }
+}
+
+bool lease_is_silent(const struct lease *lease, uint32_t node, uint64_t now_ms)
+{
+    for (size_t i = 0; i < LEASE_DEBTS; i++) {
+        if (lease->debts[i].node == node)
+            return lease->debts[i].due_ms <= now_ms;
+    }
+    return false;
+}
+
 /* --- this node's requests --- */
 
 /* The node's entry, or else the oldest one. */
@@ -146,6 +179,7 @@ static bool is_backed(const struct lease *lease, struct lease_name *row,
 
         votes += voter->node == node &&
                  now_ms - voter->at_ms < LATELY_MS + row->ms &&
+                 !lease_is_silent(lease, node, now_ms) &&
                  lease->calls.is_present(lease->calls.context, node);
     }
     return votes >= config_majority(config);
@@ -177,8 +211,7 @@ static void send_request(const struct lease *lease, struct lease_name *row,
     buf_free(&message);
 }
 
-static void pursue(const struct lease *lease, struct lease_name *row,
-                   uint64_t now_ms)
+static void pursue(struct lease *lease, struct lease_name *row, uint64_t now_ms)
 {
     uint64_t wait_ms = bound_ms(lease, row, lease->self, now_ms);
     struct config newest, committed;
@@ -197,6 +230,12 @@ static void pursue(const struct lease *lease, struct lease_name *row,
         row->sent_ms = now_ms;
         send_request(lease, row, &committed, NULL);
         send_request(lease, row, &newest, &committed);
+        for (unsigned i = 0; i < committed.count; i++) {
+            uint32_t node = committed.voters[i].node;
+
+            if (node != lease->self && !has_agreed(row, node))
+                expect_answer(lease, node, now_ms + row->ms + OVERDUE_MS);
+        }
     }
 }
 
@@ -242,6 +281,7 @@ bool lease_hear(struct lease *lease, uint32_t sender, const uint8_t *bytes,
 {
     struct cursor cursor = cursor_make(bytes, len);
 
+    note_heard(lease, sender);
     if (cursor_u8(&cursor) != WORD_KIND)
         return false;
     uint8_t version = cursor_u8(&cursor), type = cursor_u8(&cursor);

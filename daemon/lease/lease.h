@@ -32,7 +32,12 @@
 #include "daemon/core/config.h"
 #include "lib/lease_limits.h"
 
-enum { LEASE_NAMES = 64, LEASE_NAME_BYTES = 128, LEASE_REPEAT_MS = 10 };
+enum {
+    LEASE_NAMES = 64,
+    LEASE_NAME_BYTES = 128,
+    LEASE_REPEAT_MS = 10,
+    LEASE_DEBTS = CONFIG_MAX
+};
 
 struct lease_answer {
     bool granted;
@@ -74,6 +79,11 @@ struct lease {
 
     uint64_t last_id;
     struct lease_name names[LEASE_NAMES];
+    /* The voters that have not been heard since they were asked. */
+    struct lease_debt {
+        uint32_t node;
+        uint64_t due_ms;
+    } debts[LEASE_DEBTS];
 };
 
 /* `ms`: at most LEASE_MAX_MS. The answer comes within that time. An earlier request for the
@@ -88,6 +98,9 @@ void lease_release(struct lease *lease, const char *name, uint64_t now_ms);
 /* Offers a message of another node. False: it is not about leases. */
 bool lease_hear(struct lease *lease, uint32_t sender, const uint8_t *bytes,
                 size_t len, uint64_t now_ms);
+
+/* Whether a voter was asked, and has sent no message of any kind for longer than that lease. */
+bool lease_is_silent(const struct lease *lease, uint32_t node, uint64_t now_ms);
 
 /* Call it after the others. Returns when to call it again; UINT64_MAX: not needed. */
 uint64_t lease_settle(struct lease *lease, uint64_t now_ms);

@@ -63,8 +63,8 @@ static void settle(void *context)
     server_flush(service->frontend->server);
 }
 
-static bool on_lane(void *context, struct core_member sender,
-                    const uint8_t *bytes, size_t len)
+static bool on_message(void *context, struct core_member sender,
+                       const uint8_t *bytes, size_t len)
 {
     struct lease_service *service = context;
 
@@ -102,6 +102,21 @@ static void on_command(void *context, uint64_t request,
     settle(service);
 }
 
+static void list_silent(void *context, struct buf *text)
+{
+    const struct lease_service *service = context;
+    struct config newest, committed;
+    size_t len = text->len;
+
+    on_voters(context, &newest, &committed);
+    for (unsigned i = 0; i < committed.count; i++) {
+        uint32_t node = committed.voters[i].node;
+
+        if (lease_is_silent(&service->lease, node, monotonic_ms()))
+            buf_printf(text, "%s%" PRIu32, text->len > len ? " " : "", node);
+    }
+}
+
 void lease_service_open(struct lease_service *service,
                         struct frontend *frontend, struct ring *ring)
 {
@@ -113,8 +128,9 @@ void lease_service_open(struct lease_service *service,
     service->lease.started_ms = monotonic_ms();
     service->timer = (struct clock_timer){.fire = settle, .context = service};
     frontend->lease = on_command;
+    frontend->list_silent = list_silent;
     frontend->lease_context = service;
-    ring->lease = on_lane;
+    ring->lease = on_message;
     ring->lease_context = service;
 }
 

@@ -86,9 +86,18 @@ static enum failover_port try_port(void *context, const char *name)
 
     (void)context;
     model_others();
-    if (!cluster_has(node))
+    if (!cluster_has(node) || node->walled)
         return FAILOVER_PORT_SILENT;
     return node->server->runs ? FAILOVER_PORT_OPEN : FAILOVER_PORT_CLOSED;
+}
+
+/* No write is lost if the sign is wrong. */
+static bool falters(void *context, const char *name)
+{
+    const struct machine *node = &nodes[servers_find(name)];
+
+    (void)context;
+    return node->falters || !cluster_has(node) || model_is_unlucky(50);
 }
 
 static void count_nodes(void *context, const struct record *record,
@@ -305,6 +314,7 @@ static void begin(struct machine *node, enum job job)
                                        .store_context = node,
                                        .is_online = is_online,
                                        .try_port = try_port,
+                                       .falters = falters,
                                        .count_nodes = count_nodes};
     getcontext(&node->context);
     node->context.uc_stack.ss_sp = node->stack;

@@ -49,6 +49,8 @@ struct machine {
     bool stalled;  /* its pulse says that it cannot serve */
     bool hangs;    /* and no action there gets any further */
     bool witness;  /* it cannot have the database */
+    bool falters;  /* its voter is silent */
+    bool walled;   /* its port is, too */
     bool degraded; /* its last monitor said so */
     unsigned failed; /* actions */
     enum job job, ended;

@@ -302,6 +302,36 @@ static bool is_alone(void)
     return cluster.record.acks == 0 && primary->server->acks == 0;
 }
 
+static void give_signs(bool falters, bool walled)
+{
+    for (unsigned i = 0; i < servers_count; i++) {
+        cluster.nodes[i].falters = falters;
+        cluster.nodes[i].walled = walled;
+    }
+}
+
+static bool keeps_acks(unsigned acks)
+{
+    for (int i = 0; i < LONG / 4 && primary->server->acks == acks; i++)
+        cluster_steps(1);
+    return primary->server->acks == acks;
+}
+
+/* Standbys that the cluster and the server still list are given up on two signs, not on one. */
+static const char *lose_listed_standbys(void)
+{
+    give_signs(false, true);
+    if (!keeps_acks(cluster.policy.acks))
+        return "a firewall costs synchronous replication";
+    give_signs(true, true);
+    if (!cluster.policy.strict && !cluster_await(is_alone))
+        return "commits wait for lost standbys";
+    if (!keeps_acks(cluster.policy.strict ? cluster.policy.acks : 0))
+        return "commits wait again for lost standbys, or ignore sync_strict";
+    give_signs(false, false);
+    return ends_well("a standby that has returned is not waited for");
+}
+
 /* Green means redundant. */
 static const char *cut_replication(void)
 {
@@ -323,7 +353,8 @@ static const char *cut_replication(void)
     if (!cluster_becomes_well())
         return "stopped replication is not restarted";
     cluster_steps(LONG / 2);
-    return primary->degraded ? "the primary stays degraded" : NULL;
+    return primary->degraded ? "the primary stays degraded"
+                             : lose_listed_standbys();
 }
 
 #define EVERY_NODE "n1 n2 n3 n4 n5"

@@ -11,6 +11,7 @@
 #include "agents/common/instance.h"
 #include "agents/common/paths.h"
 #include "agents/database/flow/placement.h"
+#include "agents/database/pulse/pulse.h"
 #include "agents/database/report/ports.h"
 #include "lib/event.h"
 
@@ -55,6 +56,9 @@ static void ask_daemon(struct action *action)
     text = ctl_status_get(&status, "online");
     if (text != NULL)
         snprintf(action->online, sizeof action->online, " %s ", text);
+    text = ctl_status_get(&status, "silent");
+    snprintf(action->silent, sizeof action->silent, " %s ",
+             text != NULL ? text : "");
     text = ctl_status_get(&status, "node");
     if (text != NULL)
         action->own_id = (unsigned)strtoul(text, NULL, 10);
@@ -75,6 +79,29 @@ static bool is_online(void *context, const char *name)
     ask_daemon(action);
     snprintf(number, sizeof number, " %u ", node->id);
     return action->online[0] == '\0' || strstr(action->online, number) != NULL;
+}
+
+/* A link to the clients is not needed for replication. */
+static bool stalls(struct action *action, const char *name)
+{
+    const char *note = record_store_text(GROUP_ASK(
+        &action->store, "GET", GROUP_KEY(&action->store, STALL_KEY, name)));
+
+    return *note != '\0' && strncmp(note, "link ", strlen("link ")) != 0;
+}
+
+/* A stall that this node shares is not the standby's fault. */
+static bool falters(void *context, const char *name)
+{
+    struct action *action = context;
+    const struct node *node = find_node(&action->database.nodes, name);
+    struct pulse_view own = pulse_look(action->ocf);
+    char number[16];
+
+    ask_daemon(action);
+    snprintf(number, sizeof number, " %u ", node != NULL ? node->id : 0);
+    return strstr(action->silent, number) != NULL ||
+           (own.fault == PULSE_WELL && !own.recovering && stalls(action, name));
 }
 
 void action_forget_online(struct action *action)
@@ -178,6 +205,7 @@ void action_begin_apart(struct action *action, struct ocf *ocf)
         .store_context = &action->store,
         .is_online = is_online,
         .try_port = ports_try,
+        .falters = falters,
         .count_nodes = count_nodes,
         .online_context = action,
         .now_ms = event_now_ms()};

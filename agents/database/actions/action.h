@@ -27,9 +27,10 @@ struct action {
     struct record_store_conn store;
     struct failover failover;
     char self[NODES_NAME_BYTES];
-    bool asked;                       /* hotwarmd was asked for the next two */
-    unsigned own_id;                  /* 0: not known */
+    bool asked;      /* hotwarmd was asked for the next three */
+    unsigned own_id; /* 0: not known */
     char online[ACTION_ONLINE_BYTES]; /* node ids, with a space around each */
+    char silent[ACTION_ONLINE_BYTES]; /* likewise */
     unsigned departed_id; /* a node that has left Corosync, and was silent */
     /* In a step: the ocf_now_ms at which the local voter last backed another node; else 0. */
     uint64_t heard_ms;

@@ -196,6 +196,10 @@ enum failover_result role_publish(struct action *action,
                  action->mute);
     if (failover->writable)
         followers_open(action->ocf);
+    if (failover->weakened)
+        ocf_log(
+            action->ocf, LOG_WARNING,
+            "commits no longer wait for a standby that has stopped or failed");
     if (primary)
         events_note_primary(action, result);
     role_publish_health(action, result, primary);

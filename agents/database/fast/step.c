@@ -356,7 +356,7 @@ static bool work(struct step *step, const struct record *record, bool promoted)
     step->order.applying = record->ending && result == FAILOVER_WAITS &&
                            !is_reported(step, record);
     step->order.again = result == FAILOVER_UNKNOWN || failover->followed ||
-                        step->order.applying ||
+                        step->order.applying || failover->in_doubt ||
                         (failover->goes_ahead && result != FAILOVER_DONE);
     /* Before the notes, which may wait for the group. */
     if (failover->writable)
@@ -368,6 +368,18 @@ static bool work(struct step *step, const struct record *record, bool promoted)
     role_publish(action, result, promoted);
     return failover->successor != FAILOVER_UNREAD &&
            (role_is_held(action->ocf) || role_tell(action->ocf, ROLE_LOST));
+}
+
+/* Of a standby. Only once, because the alert starts a step here too. */
+static void report_crash(struct action *action)
+{
+    struct record_store_conn *store = &action->store;
+
+    if (record_store_number(GROUP_ASK(
+            store, "EXISTS", GROUP_KEY(store, HEALTH_KEY, action->self))) == 0)
+        return;
+    role_withdraw(action);
+    record_store_alert_primary(store, action->self);
 }
 
 static void run_with_turn(struct step *step, struct record *record)
@@ -383,6 +395,8 @@ static void run_with_turn(struct step *step, struct record *record)
         step->order.order =
             role_tell(action->ocf, ROLE_LOST) ? FAILOVER_IDLE : FAILOVER_BARRED;
         step->order.final = true;
+        if (!is_reported(step, record))
+            report_crash(action);
     } else if (program.state != PROGRAM_RUNS) {
         step->order.order = FAILOVER_BARRED;
         step->order.again = true;

@@ -90,10 +90,12 @@ struct failover {
     void *store_context;
     bool (*is_online)(void *context, const char *node);
     enum failover_port (*try_port)(void *context, const char *node);
+    /* Whether an online standby's voter is silent, or its server or disk stalls. */
+    bool (*falters)(void *context, const char *node);
     /* Before the first promotion: updates `expected` and `unreported`. May be NULL. */
     void (*count_nodes)(void *context, const struct record *record,
                         struct decision_policy *policy);
-    void *online_context; /* of these three */
+    void *online_context; /* of these four */
     uint64_t now_ms;      /* since 1970 */
 
     /* Results of the functions below. */
@@ -105,6 +107,8 @@ struct failover {
     bool opened;    /* the server was made writable just now */
     bool writable;  /* it was seen or made so, and not demoted since */
     bool contested; /* a promotion waits because the primary still serves */
+    bool weakened;  /* commits wait for fewer standbys from now on */
+    bool in_doubt;  /* they still wait for one that falters: look again soon */
     /* Of failover_publish. `primary` is the record's; `serves`: it has reported that it takes
      * writes, and is not about to be replaced. */
     enum failover_successor successor;

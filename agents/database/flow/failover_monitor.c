@@ -22,11 +22,66 @@ static bool note_first_write(struct record *record, const char *self,
 
 /* --- the primary --- */
 
+/* The awaited standbys that are online, but show signs of a failure. Commits do not begin to wait
+ * for a doubtful one, and stop waiting for one that is also lost. */
+struct doubts {
+    unsigned doubtful, lost;
+};
+
+/* A single sign may be wrong: a voter can fail beside a server that works, health expires in
+ * maintenance mode, and a firewall may hide a port. So a standby is lost only with two. A busy
+ * node's kernel still answers on the port. */
+static struct doubts find_doubts(struct failover *failover,
+                                 const struct driver_status *status,
+                                 unsigned needed)
+{
+    struct doubts doubts = {0, 0};
+    const char *faltering[RECORD_NODES];
+    void *context = failover->online_context;
+    struct fitness_view view;
+    unsigned count = 0;
+
+    if (failover->policy.strict || failover->policy.acks == 0 ||
+        failover_read_view(failover, &view) != 0)
+        return doubts;
+    for (size_t i = 0; i < view.record.count; i++) {
+        const struct record_node *node = &view.record.nodes[i];
+
+        if (!node->member || node->final || !view.online[i] ||
+            !members_is_awaited(&failover->policy, node->name))
+            continue;
+        if (failover->falters(context, node->name))
+            faltering[count++] = node->name;
+        else if (view.health[i].withdrawn)
+            doubts.lost +=
+                failover->try_port(context, node->name) == FAILOVER_PORT_CLOSED;
+    }
+    doubts.doubtful = doubts.lost + count;
+    if (failover_count_awaited(failover, &view.record) >=
+        doubts.doubtful + needed)
+        return doubts;
+    for (unsigned i = 0; i < count; i++)
+        doubts.lost +=
+            status->waits_ms >= DRIVER_DOUBT_MS ||
+            failover->try_port(context, faltering[i]) != FAILOVER_PORT_OPEN;
+    failover->in_doubt = doubts.lost < doubts.doubtful;
+    return doubts;
+}
+
+static unsigned without(unsigned all, unsigned some)
+{
+    return all > some ? all - some : 0;
+}
+
 /* Starts a change to more acknowledgements or other members. The server applies it
  * first. */
 static enum failover_result strengthen_sync(struct failover *failover,
-                                            const struct record *record)
+                                            const struct record *record,
+                                            unsigned doubtful)
 {
+    unsigned trusted =
+        without(failover_count_awaited(failover, record), doubtful);
+    struct decision_policy policy = failover->policy;
     struct record next = *record;
     struct driver_status now;
     bool gone[RECORD_NODES] = {false};
@@ -36,7 +91,9 @@ static enum failover_result strengthen_sync(struct failover *failover,
     for (size_t i = 0; i < record->count; i++)
         gone[i] = !failover->is_online(failover->online_context,
                                        record->nodes[i].name);
-    wanted = members_wanted(record, &failover->policy, gone);
+    if (trusted < policy.acks)
+        policy.acks = trusted;
+    wanted = members_wanted(record, &policy, gone);
     if (wanted == 0)
         return failover_driver_result(failover,
                                       failover_set_sync(failover, record));
@@ -83,9 +140,9 @@ static unsigned count_joining(struct failover *failover,
  * cluster's membership counts. A standby that restarts has DRIVER_PATIENCE_MS. */
 static unsigned count_ackers(struct failover *failover,
                              const struct record *record,
-                             const struct driver_status *status)
+                             const struct driver_status *status, unsigned lost)
 {
-    unsigned online = failover_count_awaited(failover, record) +
+    unsigned online = without(failover_count_awaited(failover, record), lost) +
                       count_joining(failover, record);
 
     return status->waits_ms >= DRIVER_PATIENCE_MS && status->ackers < online
@@ -125,9 +182,10 @@ static enum failover_result update_members(struct failover *failover,
                                            struct record *record,
                                            const struct driver_status *status)
 {
-    unsigned ackers = count_ackers(failover, record, status);
     struct record next = *record;
     unsigned needed = record->changing ? record->next_acks : record->acks;
+    struct doubts doubts = find_doubts(failover, status, needed);
+    unsigned ackers = count_ackers(failover, record, status, doubts.lost);
     bool changed = record->ending;
     int rc;
 
@@ -145,12 +203,13 @@ static enum failover_result update_members(struct failover *failover,
         changed = members_settle(&next) || changed;
     }
     if (!changed && !record->changing && !stays_alone(failover, record, status))
-        return strengthen_sync(failover, record);
+        return strengthen_sync(failover, record, doubts.doubtful);
     rc = changed
              ? failover_write_record(failover, STATE_ON_MEMBERS, record, &next)
              : 0;
     if (rc != 0)
         return failover_write_result(rc);
+    failover->weakened = next.acks < record->acks;
     return failover_driver_result(failover, failover_set_sync(failover, &next));
 }
 

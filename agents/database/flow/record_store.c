@@ -119,6 +119,24 @@ static int read_record(void *context, struct record *record)
     return 1;
 }
 
+void record_store_alert_primary(struct record_store_conn *store,
+                                const char *standby)
+{
+    struct record record;
+    const struct record_node *own;
+    unsigned members = 0;
+
+    if (read_record(store, &record) != 0 || record.ending)
+        return;
+    own = record_get(&record, standby);
+    for (size_t i = 0; i < record.count; i++)
+        members += record.nodes[i].member && !record.nodes[i].final;
+    if (own != NULL && own->member && !own->final &&
+        members <= (record.changing ? record.next_acks : record.acks))
+        GROUP_ASK(store, "PUBLISH", GROUP_KEY(store, RECORD_KEY, NULL),
+                  "falters");
+}
+
 static bool same(const struct record *a, const struct record *b)
 {
     char *texts = mem_calloc(2, RECORD_TEXT_BYTES);

@@ -74,4 +74,9 @@ long long record_store_number(const struct redisReply *reply);
 void record_store_report(struct record_store_conn *store, const char *key,
                          const char *text);
 
+/* For a standby that has reported its failure: starts a step of the primary, if commits cannot
+ * go on without this node. */
+void record_store_alert_primary(struct record_store_conn *store,
+                                const char *standby);
+
 #endif

@@ -33,8 +33,8 @@ static void write_note(const struct ocf *ocf, const struct pulse_sheet *sheet)
 
     record_store_open(&store, ocf_text(ocf, DATABASE_GROUP), ocf_instance(ocf),
                       ocf_now_ms() + GROUP_MS);
-    const char *key =
-        GROUP_KEY(&store, STALL_KEY, getenv("OCF_RESKEY_CRM_meta_on_node"));
+    const char *self = getenv("OCF_RESKEY_CRM_meta_on_node");
+    const char *key = GROUP_KEY(&store, STALL_KEY, self);
 
     snprintf(text, sizeof text, "%s %" PRIu64 " %s", names[sheet->view.fault],
              event_now_ms() - (ocf_now_ms() - sheet->since_ms), sheet->why);
@@ -42,6 +42,8 @@ static void write_note(const struct ocf *ocf, const struct pulse_sheet *sheet)
         GROUP_QUERY(&store, "DEL", key);
     else
         GROUP_QUERY(&store, "SET", key, text, "PX", NOTE_LASTS_MS);
+    if (sheet->view.fault == PULSE_SERVER || sheet->view.fault == PULSE_DISK)
+        record_store_alert_primary(&store, self);
     record_store_close(&store);
 }
 

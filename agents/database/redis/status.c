@@ -52,6 +52,16 @@ static void check_standby(const struct redis_session *redis, uint64_t behind_mb,
     }
 }
 
+/* Standbys acknowledge once a second, also without writes. */
+static bool are_all_overdue(const struct redis_info *info)
+{
+    for (unsigned i = 0; i < info->standby_count; i++) {
+        if (info->standbys[i].silent_s <= 1)
+            return false;
+    }
+    return true;
+}
+
 static int primary_status(const struct redis_session *redis,
                           struct driver_status *status)
 {
@@ -64,6 +74,8 @@ static int primary_status(const struct redis_session *redis,
     if (info->good_replicas < redis->min_replicas ||
         info->connected_replicas == 0)
         status->waits_ms = DRIVER_PATIENCE_MS;
+    else if (are_all_overdue(info))
+        status->waits_ms = DRIVER_DOUBT_MS;
     if (info->good_replicas > 0 &&
         disk_refuse(redis->ocf, redis_session_dir(redis), redis->config.uid))
         return 1;

@@ -31,7 +31,7 @@ static bool is_peer(struct action *action, const char *node)
            action->failover.is_online(action->failover.online_context, node);
 }
 
-/* --- the primary's port, before a promotion --- */
+/* --- whether another node's server runs --- */
 
 static enum failover_port answer_of(const struct knock *knocks, size_t count)
 {
@@ -66,24 +66,31 @@ static bool is_member(struct launch *launch)
     return !launch->ended || strstr(launch->line, "= joined") != NULL;
 }
 
-/* Usually such a node has been fenced, and clients wait. So only a member of Corosync gets the
- * whole time to answer. */
-static enum failover_port try_offline(struct action *action, const char *node,
-                                      unsigned port)
+/* One knock for each of the node's addresses. */
+static size_t list_links(const struct action *action, const char *node,
+                         unsigned port, struct knock knocks[NODES_MAX],
+                         unsigned *id)
 {
     const struct nodes *links = &action->database.links;
-    struct knock knocks[NODES_MAX];
-    struct launch launch;
     size_t count = 0;
-    unsigned id = 0;
-    bool asked;
 
     for (size_t i = 0; i < links->count; i++) {
         if (strcasecmp(links->list[i].name, node) != 0)
             continue;
         knocks[count++] = (struct knock){links->list[i].address, port, 0};
-        id = links->list[i].id;
+        *id = links->list[i].id;
     }
+    return count;
+}
+
+/* Usually such a node has been fenced, and clients wait. So only a member of Corosync gets the
+ * whole time to answer. */
+static enum failover_port try_offline(struct action *action, unsigned id,
+                                      struct knock *knocks, size_t count)
+{
+    struct launch launch;
+    bool asked;
+
     if (count == 0 || id == action->departed_id)
         return FAILOVER_PORT_SILENT;
     asked = ask_membership(&launch, id);
@@ -98,16 +105,18 @@ static enum failover_port try_offline(struct action *action, const char *node,
 enum failover_port ports_try(void *context, const char *node)
 {
     struct action *action = context;
-    struct knock knock = {
-        .port = action->kind->port(action->failover.driver_context)};
+    unsigned port = action->kind->port(action->failover.driver_context), id = 0;
+    struct knock knocks[NODES_MAX];
+    size_t count = list_links(action, node, port, knocks, &id);
 
-    if (knock.port == 0)
+    if (port == 0)
         return FAILOVER_PORT_SILENT;
     if (!is_peer(action, node))
-        return try_offline(action, node, knock.port);
-    knock.host = database_address(&action->database, node);
-    knock_all(&knock, 1);
-    return answer_of(&knock, 1);
+        return try_offline(action, id, knocks, count);
+    if (count == 0)
+        knocks[count++] = (struct knock){node, port, 0};
+    knock_all(knocks, count);
+    return answer_of(knocks, count);
 }
 
 /* --- for people --- */

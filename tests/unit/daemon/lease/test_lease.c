@@ -190,6 +190,28 @@ static void one_node_that_misses_the_holder_changes_nothing(void **state)
     assert_false(nodes[3].answer.granted);
 }
 
+static void a_voter_is_silent_from_an_overdue_answer_to_any_message(
+    void **state)
+{
+    struct lease *lease = &nodes[1].lease;
+
+    (void)state;
+    begin(3);
+    assert_true(take(1).granted);
+    /* A voter that has just started is present, and agrees to nothing. */
+    restart(3);
+    assert_false(lease_is_silent(lease, 3, now + LEASE_MAX_MS));
+    assert_true(take(1).backed);
+    now += MS;
+    assert_true(take(1).backed);
+    now += MS;
+    assert_false(take(1).backed);
+    assert_true(lease_is_silent(lease, 3, now));
+    assert_false(lease_is_silent(lease, 2, now));
+    assert_false(lease_hear(lease, 3, (const uint8_t *)"S", 1, now));
+    assert_false(lease_is_silent(lease, 3, now));
+}
+
 static void two_voters_back_no_successor(void **state)
 {
     (void)state;
@@ -264,6 +286,8 @@ int main(void)
         cmocka_unit_test(a_successor_waits_for_the_promises),
         cmocka_unit_test(one_node_that_misses_the_holder_changes_nothing),
         cmocka_unit_test(only_the_holder_releases_and_only_what_it_had),
+        cmocka_unit_test(
+            a_voter_is_silent_from_an_overdue_answer_to_any_message),
         cmocka_unit_test(two_voters_back_no_successor),
         cmocka_unit_test(a_restarted_voter_backs_nobody),
         cmocka_unit_test(never_two_holders),

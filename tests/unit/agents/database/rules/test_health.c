@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "agents/database/rules/fitness.h"
+#include "agents/database/rules/members.h"
 #include "tests/unit/unit.h"
 
 enum { A, B, C };
@@ -186,6 +187,19 @@ static void an_old_primary_does_not_wait_for_a_successor_that_needs_it(
     assert_false(fitness_opens_unaided(&view, "b"));
 }
 
+static void a_leaving_primary_is_not_needed_as_a_standby(void **state)
+{
+    (void)state;
+    handed_over_to_b();
+    policy.leaving = "a";
+    assert_int_equal(members_after_move(&view.record, &policy, "b"), 1);
+    view.record.nodes[C].member = false;
+    assert_int_equal(members_after_move(&view.record, &policy, "b"), 0);
+    assert_true(fitness_opens_unaided(&view, "b"));
+    policy.strict = true;
+    assert_false(fitness_opens_unaided(&view, "b"));
+}
+
 static void an_old_primary_waits_until_its_successor_opens_or_declines(
     void **state)
 {
@@ -233,6 +247,7 @@ int main(void)
         cmocka_unit_test(a_nofailover_standby_neither_offers_nor_outranks),
         cmocka_unit_test(
             an_old_primary_does_not_wait_for_a_successor_that_needs_it),
+        cmocka_unit_test(a_leaving_primary_is_not_needed_as_a_standby),
         cmocka_unit_test(
             an_old_primary_waits_until_its_successor_opens_or_declines),
     };
