@@ -52,6 +52,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/common/launch.c agents/common/launch.h \
 	agents/common/library.c agents/common/library.h \
 	agents/common/names.c agents/common/names.h \
+	agents/common/netns.c agents/common/netns.h \
 	agents/common/nodes.c agents/common/nodes.h \
 	agents/common/paths.h \
 	agents/common/probe_history.c agents/common/probe_history.h \
@@ -118,13 +119,22 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/vip/address.c agents/vip/address.h \
 	agents/vip/announce.c agents/vip/announce.h \
 	agents/vip/connections.c agents/vip/connections.h \
+	agents/vip/custody.c agents/vip/custody.h \
 	agents/vip/duplicate.c agents/vip/duplicate.h \
+	agents/vip/exchange.c agents/vip/exchange.h \
+	agents/vip/held.c agents/vip/held.h \
 	agents/vip/iface.c agents/vip/iface.h \
 	agents/vip/ip.c agents/vip/ip.h \
+	agents/vip/keeper.c agents/vip/keeper.h \
 	agents/vip/neighbour.c agents/vip/neighbour.h \
 	agents/vip/netlink.c agents/vip/netlink.h \
+	agents/vip/roster.c agents/vip/roster.h \
+	agents/vip/tap.c agents/vip/tap.h \
 	agents/vip/vip.c \
+	agents/vip/vip_follow.c agents/vip/vip_follow.h \
+	agents/vip/vip_look.c agents/vip/vip_look.h \
 	agents/vip/vip_param.c agents/vip/vip_param.h \
+	agents/vip/vip_place.c agents/vip/vip_place.h \
 	agents/vip/vip_started.c agents/vip/vip_started.h
 
 # The part that needs more headers. It calls libagents.a, and is called by it.

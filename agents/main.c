@@ -8,8 +8,10 @@
 #include "agents/agents.h"
 #include "agents/common/accepted.h"
 #include "agents/common/first_monitor.h"
+#include "agents/common/netns.h"
 #include "agents/common/paths.h"
 #include "agents/common/probe_history.h"
+#include "agents/vip/keeper.h"
 #include "build-config.h"
 #include "lib/groups.h"
 #include "lib/now.h"
@@ -106,7 +108,7 @@ static int run(const struct ocf_agent *agent, int argc, char **argv)
     struct tally_call call = call_of(agent, action);
     uint64_t began_us = now_us();
     struct accepted accepted;
-    int code;
+    int code, home = agent == &agents_vip ? netns_home() : -1;
 
     groups_keep_in(paths_run_dir(), strcmp(action, "start") == 0 ||
                                         strcmp(action, "validate-all") == 0);
@@ -116,6 +118,10 @@ static int run(const struct ocf_agent *agent, int argc, char **argv)
     probe_history_note(action, code);
     if (can_count(&call))
         tally_ended(&call, code, now_us() - began_us);
+    netns_return(home);
+    if (strcmp(action, "start") == 0 || strcmp(action, "monitor") == 0 ||
+        strcmp(action, "follow") == 0)
+        keeper_tend();
     return code;
 }
 
@@ -125,6 +131,8 @@ int main(int argc, char **argv)
 
     if (agent != NULL)
         return run(agent, argc, argv);
+    if (argc == 2 && strcmp(argv[1], KEEPER_NAME) == 0)
+        return keeper_main();
     agent = argc > 1 ? find(argv[1]) : NULL;
     if (agent != NULL && argc > 2 && strcmp(argv[2], "manual") == 0) {
         ocf_manual(agent, stdout);

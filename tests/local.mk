@@ -21,7 +21,8 @@ ocf_scripts = \
 	tests/ocf/run-service \
 	tests/ocf/run-tally \
 	tests/ocf/run-timeouts \
-	tests/ocf/run-vip
+	tests/ocf/run-vip \
+	tests/ocf/run-vip-clients
 ocf_tests = tests/ocf/test_ctl $(ocf_scripts)
 # Most of their time is the servers', so they do not run in slow builds.
 mutant_tests += tests/ocf/run-mysql-adoption tests/ocf/run-mysql-copy tests/ocf/run-mysql-rules
@@ -263,7 +264,8 @@ cluster_files = \
 	tests/cluster/tools/verify \
 	tests/cluster/upgrade \
 	tests/cluster/verbs \
-	tests/cluster/voters
+	tests/cluster/voters \
+	tests/cluster/waiting
 
 EXTRA_DIST += \
 	$(database_tests) $(long_tests) tests/ocf/measure-pgsql-rewind \
@@ -335,6 +337,7 @@ EXTRA_DIST += \
 	tests/lib/pages \
 	tests/lib/programs.py \
 	tests/lib/resp.py \
+	tests/lib/waiters \
 	tests/lint \
 	tests/lint-exempt \
 	tests/minimal \

@@ -8,7 +8,6 @@
 #include <limits.h>
 #include <net/if.h>
 #include <poll.h>
-#include <sched.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/inotify.h>
@@ -18,6 +17,7 @@
 #include <unistd.h>
 
 #include "agents/common/callback.h"
+#include "agents/common/netns.h"
 #include "agents/common/paths.h"
 #include "agents/common/program.h"
 #include "lib/places.h"
@@ -86,24 +86,13 @@ static const char *link_fault(const char *nic)
 
 static const char *link_fault_in(const char *netns, const char *nic)
 {
-    const char *fault = NULL;
-    char path[PATH_MAX];
-    int here, there;
+    const char *fault;
+    int home, code = netns_visit(netns, &home);
 
-    if (*netns == '\0')
-        return link_fault(nic);
-    snprintf(path, sizeof path, "/run/netns/%s", netns);
-    there = open(path, O_RDONLY | O_CLOEXEC);
-    if (there < 0)
-        return errno == ENOENT ? "does not exist" : NULL;
-    here = open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC);
-    if (here >= 0 && setns(there, CLONE_NEWNET) == 0) {
-        fault = link_fault(nic);
-        setns(here, CLONE_NEWNET);
-    }
-    if (here >= 0)
-        close(here);
-    close(there);
+    if (code != 0)
+        return code == ENOENT ? "does not exist" : NULL;
+    fault = link_fault(nic);
+    netns_return(home);
     return fault;
 }
 

@@ -95,6 +95,14 @@ int address_list(const struct ip *ip, int iface, struct address_list *list)
     return code;
 }
 
+bool address_is_absent(const struct ip *ip)
+{
+    struct address_list list;
+
+    return address_list(ip, 0, &list) == 0 && list.count == 0 &&
+           address_list(ip, LOOPBACK, &list) == 0 && list.count == 0;
+}
+
 static void note_any(const struct nlmsghdr *message, void *data)
 {
     const struct ifaddrmsg *body = mnl_nlmsg_get_payload(message);
@@ -113,6 +121,33 @@ bool address_any(int iface)
     body->ifa_family = AF_INET;
     return netlink_ask(&ask, NETLINK_ROUTE, note_any, &iface) != 0 ||
            iface == 0;
+}
+
+static void note_preceded(const struct nlmsghdr *message, void *data)
+{
+    const struct ifaddrmsg *body = mnl_nlmsg_get_payload(message);
+    struct address *network = data, other = {.prefix = body->ifa_prefixlen};
+
+    mnl_attr_parse(message, sizeof *body, take_attribute, &other);
+    ip_host_bits(&other.ip, other.prefix, false);
+    if ((int)body->ifa_index == network->iface && !other.marked &&
+        other.prefix == network->prefix && ip_equal(&other.ip, &network->ip))
+        network->iface = 0;
+}
+
+bool address_precedes_own(const struct address *address)
+{
+    struct address network = *address;
+    struct netlink ask;
+    struct ifaddrmsg *body =
+        netlink_begin(&ask, RTM_GETADDR, NLM_F_DUMP, sizeof *body);
+
+    if (!address->marked || (address->flags & IFA_F_SECONDARY) != 0)
+        return false;
+    body->ifa_family = AF_INET;
+    ip_host_bits(&network.ip, network.prefix, false);
+    netlink_ask(&ask, NETLINK_ROUTE, note_preceded, &network);
+    return network.iface == 0;
 }
 
 /* --- changing --- */

@@ -36,8 +36,15 @@ struct address_list {
  * errno. Of each, preferred_s is not told; of more than fit, the rest. */
 int address_list(const struct ip *ip, int iface, struct address_list *list);
 
+/* Whether it is known to be on no interface, the loopback one included. */
+bool address_is_absent(const struct ip *ip);
+
 /* Whether the interface has an IPv4 address. (IPv6 ones go when it is down.) */
 bool address_any(int iface);
+
+/* Whether this marked address is the first of its IPv4 network, ahead of one of the node's own.
+ * The node's connections then have it as their source. */
+bool address_precedes_own(const struct address *address);
 
 /* 0; EEXIST when it is there, also with another prefix (IPv6); or errno. */
 int address_add(const struct address *address);

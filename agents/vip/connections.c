@@ -7,101 +7,183 @@
 #include <netinet/tcp.h>
 #include <string.h>
 
+#include "agents/vip/address.h"
 #include "agents/vip/netlink.h"
+#include "lib/buf.h"
 
-struct ending {
-    struct ip ip;
-    uint16_t
-        port; /* not 0: attempts of `uid`, from any address of the family */
-    const struct ip *host;
+/* Who listens at the address is the administrator's. */
+#define CONNECTED                                                              \
+    (((1U << (TCP_CLOSING + 1)) - 1) & ~(1U << TCP_LISTEN | 1U << TCP_CLOSE))
+/* In the other two states, the client has acknowledged the end. */
+#define OPEN (CONNECTED & ~(1U << TCP_FIN_WAIT2 | 1U << TCP_TIME_WAIT))
+
+struct search {
+    uint32_t states;
+    const struct ip *own, *other; /* the two ends; NULL: any */
+    uint16_t port; /* not 0: of the other end, and only those of `uid` */
     uid_t uid;
-    unsigned ended;
-    int code;
+    bool abandoned;   /* none if the node has `own` */
+    struct buf found; /* of struct inet_diag_msg */
 };
 
 /* A program that listens for IPv6 gets IPv4 connections too, as ::ffff:a.b.c.d. */
-static struct ip mapped(const struct ip *ip)
+static struct ip ip_of(const struct inet_diag_msg *socket,
+                       const uint32_t words[4])
 {
-    struct ip six = {AF_INET6, {[10] = 0xff, [11] = 0xff}};
+    bool mapped = socket->idiag_family == AF_INET6 && words[0] == 0 &&
+                  words[1] == 0 && words[2] == htonl(0xffff);
+    struct ip ip = {.family = mapped ? AF_INET : socket->idiag_family};
 
-    memcpy(six.bytes + 12, ip->bytes, 4);
-    return six;
+    memcpy(ip.bytes, mapped ? words + 3 : words, ip_len(&ip));
+    return ip;
 }
 
-static bool is_attempt(const struct inet_diag_msg *socket,
-                       const struct ending *ending)
-{
-    const struct ip *host = ending->host;
-
-    return socket->idiag_uid == ending->uid &&
-           ntohs(socket->id.idiag_dport) == ending->port &&
-           (host->family == 0 ||
-            (host->family == socket->idiag_family &&
-             memcmp(socket->id.idiag_dst, host->bytes, ip_len(host)) == 0));
-}
-
-static void end_one(const struct nlmsghdr *message, void *data)
+static void take_socket(const struct nlmsghdr *message, void *data)
 {
     const struct inet_diag_msg *socket = mnl_nlmsg_get_payload(message);
-    struct ending *ending = data;
-    struct inet_diag_req_v2 *body;
-    struct netlink ask;
-    int code;
+    struct ip own = ip_of(socket, socket->id.idiag_src),
+              other = ip_of(socket, socket->id.idiag_dst);
+    struct search *search = data;
 
-    if (ending->port != 0 ? !is_attempt(socket, ending)
-                          : memcmp(socket->id.idiag_src, ending->ip.bytes,
-                                   ip_len(&ending->ip)) != 0)
-        return;
-    body = netlink_begin(&ask, SOCK_DESTROY, 0, sizeof *body);
-    body->sdiag_family = socket->idiag_family;
-    body->sdiag_protocol = IPPROTO_TCP;
-    body->id = socket->id;
-    code = netlink_ask(&ask, NETLINK_SOCK_DIAG, NULL, NULL);
-    if (code == 0)
-        ending->ended++;
-    else if (code != ENOENT) /* it has ended by itself */
-        ending->code = code;
+    if ((search->own == NULL || ip_equal(search->own, &own)) &&
+        (search->other == NULL || ip_equal(search->other, &other)) &&
+        (search->port == 0 || (search->port == ntohs(socket->id.idiag_dport) &&
+                               search->uid == socket->idiag_uid)))
+        buf_bytes(&search->found, socket, sizeof *socket);
 }
 
-static int end_family(struct ending *ending)
+static struct inet_diag_req_v2 *begin(struct netlink *ask, uint16_t type,
+                                      uint16_t flags, int family)
+{
+    struct inet_diag_req_v2 *body =
+        netlink_begin(ask, type, flags, sizeof *body);
+
+    body->sdiag_family = (uint8_t)family;
+    body->sdiag_protocol = IPPROTO_TCP;
+    return body;
+}
+
+static int find(struct mnl_socket *diag, struct search *search)
 {
     struct netlink ask;
     struct inet_diag_req_v2 *body =
-        netlink_begin(&ask, SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, sizeof *body);
+        begin(&ask, SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, AF_INET);
     int code;
 
-    body->sdiag_family = (uint8_t)ending->ip.family;
-    body->sdiag_protocol = IPPROTO_TCP;
-    /* Who listens at the address is the administrator's. */
-    body->idiag_states = ending->port != 0
-                             ? 1U << TCP_SYN_SENT
-                             : ~(1U << TCP_LISTEN | 1U << TCP_CLOSE);
-    code = netlink_ask(&ask, NETLINK_SOCK_DIAG, end_one, ending);
-    return code != 0 ? code : ending->code;
-}
-
-int connections_abort_attempts(uid_t uid, const struct ip *host, uint16_t port)
-{
-    struct ending ending = {
-        .ip.family = AF_INET, .port = port, .host = host, .uid = uid};
-    int code = end_family(&ending);
-
-    ending.ip.family = AF_INET6;
+    body->idiag_states = search->states;
+    code = netlink_ask_on(diag, &ask, take_socket, search);
+    body->sdiag_family = AF_INET6;
     /* The kernel may have no IPv6. */
     if (code == 0)
-        end_family(&ending);
-    return code != 0 ? code : ending.code;
+        netlink_ask_on(diag, &ask, take_socket, search);
+    return code;
+}
+
+/* All are found first, so that a client that connects again at once is not hit twice. */
+static int end_all(struct search *search, unsigned *ended)
+{
+    const struct inet_diag_msg *sockets;
+    struct mnl_socket *diag;
+    struct netlink ask;
+    int code = netlink_open(NETLINK_SOCK_DIAG, 0, &diag);
+
+    *ended = 0;
+    if (code != 0)
+        return code;
+    code = find(diag, search);
+    if (search->abandoned && !address_is_absent(search->own))
+        buf_reset(&search->found);
+    sockets = (const void *)search->found.data;
+    for (size_t i = 0; i < search->found.len / sizeof *sockets; i++) {
+        int result;
+
+        begin(&ask, SOCK_DESTROY, 0, sockets[i].idiag_family)->id =
+            sockets[i].id;
+        result = netlink_ask_on(diag, &ask, NULL, NULL);
+        if (result == 0)
+            ++*ended;
+        else if (result != ENOENT) /* it has ended by itself */
+            code = result;
+    }
+    buf_free(&search->found);
+    mnl_socket_close(diag);
+    return code;
 }
 
 int connections_end(const struct ip *ip, unsigned *ended)
 {
-    struct ending ending = {.ip = *ip};
-    int code = end_family(&ending);
+    return end_all(&(struct search){.states = CONNECTED, .own = ip}, ended);
+}
 
-    if (code == 0 && ip->family == AF_INET) {
-        ending.ip = mapped(ip);
-        code = end_family(&ending);
+int connections_end_abandoned(const struct ip *ip, unsigned *ended)
+{
+    struct search search = {.states = CONNECTED, .own = ip, .abandoned = true};
+
+    return end_all(&search, ended);
+}
+
+int connections_end_clients(const struct ip *ip, unsigned *ended)
+{
+    /* In the other states, the client knows of the end. */
+    struct search search = {.states = 1U << TCP_SYN_SENT |
+                                      1U << TCP_ESTABLISHED |
+                                      1U << TCP_FIN_WAIT1 | 1U << TCP_FIN_WAIT2,
+                            .other = ip};
+
+    return end_all(&search, ended);
+}
+
+int connections_abort_attempts(uid_t uid, const struct ip *host, uint16_t port)
+{
+    struct search search = {.states = 1U << TCP_SYN_SENT,
+                            .other = host->family != 0 ? host : NULL,
+                            .port = port,
+                            .uid = uid};
+    unsigned ended;
+
+    return end_all(&search, &ended);
+}
+
+int connections_list(struct mnl_socket *diag, const struct ip *ip,
+                     void (*each)(const struct peer *peer, void *data),
+                     void *data)
+{
+    struct search search = {.states = OPEN, .own = ip};
+    int code = find(diag, &search);
+    const struct inet_diag_msg *sockets = (const void *)search.found.data;
+
+    for (size_t i = 0; i < search.found.len / sizeof *sockets; i++) {
+        struct ip host = ip_of(&sockets[i], sockets[i].id.idiag_dst);
+        struct peer peer = {.port = ntohs(sockets[i].id.idiag_dport),
+                            .own_port = ntohs(sockets[i].id.idiag_sport)};
+
+        memcpy(peer.host, host.bytes, sizeof peer.host);
+        each(&peer, data);
     }
-    *ended = ending.ended;
+    buf_free(&search.found);
     return code;
+}
+
+static void take_state(const struct nlmsghdr *message, void *open)
+{
+    const struct inet_diag_msg *socket = mnl_nlmsg_get_payload(message);
+
+    *(bool *)open = (OPEN & 1U << socket->idiag_state) != 0;
+}
+
+bool connections_is_open(struct mnl_socket *diag, const struct ip *ip,
+                         int iface, const struct peer *peer)
+{
+    struct netlink ask;
+    struct inet_diag_sockid *id =
+        &begin(&ask, SOCK_DIAG_BY_FAMILY, 0, ip->family)->id;
+    bool open = true;
+
+    id->idiag_sport = htons(peer->own_port);
+    id->idiag_dport = htons(peer->port);
+    memcpy(id->idiag_src, ip->bytes, ip_len(ip));
+    memcpy(id->idiag_dst, peer->host, ip_len(ip));
+    id->idiag_if = (uint32_t)iface;
+    id->idiag_cookie[0] = id->idiag_cookie[1] = INET_DIAG_NOCOOKIE;
+    return netlink_ask_on(diag, &ask, take_state, &open) != ENOENT && open;
 }

@@ -1,9 +1,4 @@
-/* connections: ends the TCP connections of an address that this node gives up.
- *
- * WHAT
- *   Else they hang until their timeouts: who has the address next does not know
- *   them, and this node can no longer send from it.
- */
+/* connections: this node's TCP sockets of an address: lists them, and ends them. */
 #ifndef HOTWARM_AGENTS_CONNECTIONS_H
 #define HOTWARM_AGENTS_CONNECTIONS_H
 
@@ -16,8 +11,25 @@
  * 0; EOPNOTSUPP when the kernel cannot (CONFIG_INET_DIAG_DESTROY); or errno. */
 int connections_end(const struct ip *ip, unsigned *ended);
 
+/* Likewise, unless the node has the address. It may get it at any moment. */
+int connections_end_abandoned(const struct ip *ip, unsigned *ended);
+
+/* Likewise, those of programs on this node that have connected to `ip`. */
+int connections_end_clients(const struct ip *ip, unsigned *ended);
+
 /* Makes that user's pending attempts to connect to `port` of `host` fail. A zeroed one means any
  * host. Returns likewise. */
 int connections_abort_attempts(uid_t uid, const struct ip *host, uint16_t port);
+
+/* Of those whose end on this node is `ip`, the ones whose client may be waiting. `diag` is from
+ * netlink_open(NETLINK_SOCK_DIAG). 0 or errno. */
+struct mnl_socket;
+int connections_list(struct mnl_socket *diag, const struct ip *ip,
+                     void (*each)(const struct peer *peer, void *data),
+                     void *data);
+
+/* Whether it is one of them. This does not walk the kernel's table. */
+bool connections_is_open(struct mnl_socket *diag, const struct ip *ip,
+                         int iface, const struct peer *peer);
 
 #endif

@@ -18,6 +18,12 @@ struct ip {
     uint8_t bytes[IP_BYTES];
 };
 
+/* One TCP connection of an address. Compared as bytes: the rest of `host` is zero. */
+struct peer {
+    uint8_t host[IP_BYTES];
+    uint16_t port, own_port;
+};
+
 /* False, with *ip zeroed, when `text` is none; an IPv4 address has four numbers. */
 bool ip_parse(const char *text, struct ip *ip);
 

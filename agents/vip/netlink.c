@@ -31,9 +31,11 @@ static int on_message(const struct nlmsghdr *message, void *data)
     return MNL_CB_OK;
 }
 
-static int exchange(struct mnl_socket *socket, const struct netlink *ask,
-                    struct listener *listener)
+int netlink_ask_on(struct mnl_socket *socket, const struct netlink *ask,
+                   void (*each)(const struct nlmsghdr *message, void *data),
+                   void *data)
 {
+    struct listener listener = {each, data};
     uint64_t answer[ANSWER_WORDS];
     unsigned port = mnl_socket_get_portid(socket);
     int more = MNL_CB_OK;
@@ -45,24 +47,36 @@ static int exchange(struct mnl_socket *socket, const struct netlink *ask,
         if (len < 0)
             return errno;
         more = mnl_cb_run(answer, (size_t)len, ask->header->nlmsg_seq, port,
-                          on_message, listener);
+                          on_message, &listener);
     }
     return more < 0 ? errno : 0;
+}
+
+int netlink_open(int bus, unsigned groups, struct mnl_socket **socket)
+{
+    int code;
+
+    *socket = mnl_socket_open2(bus, SOCK_CLOEXEC);
+    if (*socket == NULL)
+        return errno;
+    if (mnl_socket_bind(*socket, groups, MNL_SOCKET_AUTOPID) == 0)
+        return 0;
+    code = errno;
+    mnl_socket_close(*socket);
+    *socket = NULL;
+    return code;
 }
 
 int netlink_ask(struct netlink *ask, int bus,
                 void (*each)(const struct nlmsghdr *message, void *data),
                 void *data)
 {
-    struct listener listener = {each, data};
-    struct mnl_socket *socket = mnl_socket_open2(bus, SOCK_CLOEXEC);
-    int code;
+    struct mnl_socket *socket;
+    int code = netlink_open(bus, 0, &socket);
 
-    if (socket == NULL)
-        return errno;
-    code = mnl_socket_bind(socket, 0, MNL_SOCKET_AUTOPID) < 0
-               ? errno
-               : exchange(socket, ask, &listener);
+    if (code != 0)
+        return code;
+    code = netlink_ask_on(socket, ask, each, data);
     mnl_socket_close(socket);
     return code;
 }

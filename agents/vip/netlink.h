@@ -33,4 +33,10 @@ int netlink_ask(struct netlink *ask, int bus,
                 void (*each)(const struct nlmsghdr *message, void *data),
                 void *data);
 
+/* For many questions, or for the notifications of `groups`. 0 and *socket, the caller's; or errno. */
+int netlink_open(int bus, unsigned groups, struct mnl_socket **socket);
+int netlink_ask_on(struct mnl_socket *socket, const struct netlink *ask,
+                   void (*each)(const struct nlmsghdr *message, void *data),
+                   void *data);
+
 #endif

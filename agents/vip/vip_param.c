@@ -263,17 +263,19 @@ const struct ocf_param vip_params[VIP_PARAMS] = {
          .longdesc = "monitor and start fail when the interface is down or has "
                      "no cable, and the address moves to another node. Set the "
                      "meta attribute failure-timeout so that this node can get "
-                     "the address again later."},
+                     "the address again later. An address with follows does "
+                     "not fail: its database watches the link."},
     [VIP_KILL_CONNECTIONS] =
         {.name = "kill_connections",
          .type = OCF_TYPE_BOOLEAN,
          .flags = OCF_RELOADABLE,
          .fallback = "false",
          .shortdesc = "Close the TCP connections of the address at stop",
-         .longdesc = "Clients notice at once that they must connect again, "
-                     "instead of waiting for answers. This needs a kernel with "
-                     "CONFIG_INET_DIAG_DESTROY. With another kernel, stop "
-                     "writes a warning to the log."},
+         .longdesc = "The server's ends are closed too, and clients notice it "
+                     "even if the address does not start again. Without this, "
+                     "the next node that has the address resets the clients. "
+                     "This needs a kernel with CONFIG_INET_DIAG_DESTROY. With "
+                     "another kernel, stop writes a warning to the log."},
     [VIP_FOLLOWS] =
         {.name = "follows",
          .type = OCF_TYPE_STRING,

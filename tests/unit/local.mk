@@ -37,6 +37,7 @@ unit_programs = \
 	tests/unit/agents/database/support/test_smallfile \
 	tests/unit/agents/database/rules/test_state \
 	tests/unit/agents/vip/test_neighbour \
+	tests/unit/agents/vip/test_roster \
 	tests/unit/daemon/core/test_abreast \
 	tests/unit/daemon/core/test_backlog \
 	tests/unit/daemon/core/test_blocked \
@@ -188,6 +189,7 @@ tests_unit_agents_database_rules_test_state_LDADD = $(unit_agents)
 tests_unit_agents_balancer_test_haproxy_change_LDADD = $(unit_agents)
 tests_unit_agents_balancer_test_inlet_LDADD = $(unit_agents)
 tests_unit_agents_vip_test_neighbour_LDADD = $(unit_agents)
+tests_unit_agents_vip_test_roster_LDADD = $(unit_agents)
 tests_unit_agents_common_test_nodes_LDADD = $(unit_agents)
 tests_unit_lib_test_corosync_conf_LDADD = libagents.a $(tool_libs) $(CMOCKA_LIBS)
 tests_unit_agents_database_pgsql_test_position_LDADD = $(unit_agents)

@@ -1,0 +1,37 @@
+/* custody: what the keeper does for one address while this node holds it.
+ *
+ * WHAT
+ *   It keeps the roster, wakes the clients that have no socket here, and calls the agent's action
+ *   `restore` when the address is missing or has to be announced again. It never changes or
+ *   announces an address itself, because only the agent's actions exclude a stop.
+ *
+ * INVARIANTS (tests/ocf/run-vip-clients)
+ *   While the address is missing, has no link or is filtered, no client counts as woken.
+ *
+ * OWNERSHIP
+ *   `resource` and `roster` are the caller's, and live until custody_end.
+ */
+#ifndef HOTWARM_AGENTS_VIP_CUSTODY_H
+#define HOTWARM_AGENTS_VIP_CUSTODY_H
+
+#include <poll.h>
+
+#include "agents/vip/held.h"
+#include "agents/vip/roster.h"
+
+enum { CUSTODY_FDS = 2 };
+
+struct custody;
+
+/* NULL, with errno, on failure. */
+struct custody *custody_begin(const char *resource, const struct held *held,
+                              struct roster *roster);
+
+/* All connections become news, also the youngest. */
+void custody_end(struct custody *custody);
+
+/* Does what is due. `fds` come with the results of poll, or zeroed, and are set for the next one.
+ * Returns when to call again. */
+uint64_t custody_step(struct custody *custody, struct pollfd fds[CUSTODY_FDS]);
+
+#endif
