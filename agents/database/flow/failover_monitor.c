@@ -91,7 +91,7 @@ static enum failover_result strengthen_sync(struct failover *failover,
     for (size_t i = 0; i < record->count; i++)
         gone[i] = !failover->is_online(failover->online_context,
                                        record->nodes[i].name);
-    if (trusted < policy.acks)
+    if (doubtful > 0 && trusted < policy.acks)
         policy.acks = trusted;
     wanted = members_wanted(record, &policy, gone);
     if (wanted == 0)
