@@ -10,6 +10,7 @@
 #include "agents/database/fast/simulation.h"
 #include "agents/database/pulse/pulse.h"
 #include "agents/database/pulse/remedy.h"
+#include "agents/database/report/events.h"
 #include "lib/event.h"
 
 enum {
@@ -175,6 +176,9 @@ static void apply(struct episode *episode, enum remedy remedy)
 
         if (!sheet.view.unfit)
             return;
+        /* The note of the stall ends with the server. */
+        if (remedy == REMEDY_FAIL)
+            events_note_primary(&episode->action, FAILOVER_FAILED);
         program_abandon(ocf);
         ocf_log(ocf, LOG_WARNING, "the server is killed: %s", sheet.why);
     } else {
