@@ -2,6 +2,8 @@
 
 #include <errno.h>
 #include <linux/inet_diag.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -186,4 +188,43 @@ bool connections_is_open(struct mnl_socket *diag, const struct ip *ip,
     id->idiag_if = (uint32_t)iface;
     id->idiag_cookie[0] = id->idiag_cookie[1] = INET_DIAG_NOCOOKIE;
     return netlink_ask_on(diag, &ask, take_state, &open) != ENOENT && open;
+}
+
+static int untrack(struct mnl_socket *socket, const struct ip *ip,
+                   const struct peer *peer)
+{
+    bool four = ip->family == AF_INET;
+    struct netlink ask;
+    struct nfgenmsg *body =
+        netlink_begin(&ask, NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_DELETE,
+                      0, sizeof *body);
+    struct nlattr *tuple = mnl_attr_nest_start(ask.header, CTA_TUPLE_ORIG);
+    struct nlattr *part = mnl_attr_nest_start(ask.header, CTA_TUPLE_IP);
+
+    body->nfgen_family = (uint8_t)ip->family;
+    mnl_attr_put(ask.header, four ? CTA_IP_V4_SRC : CTA_IP_V6_SRC, ip_len(ip),
+                 peer->host);
+    mnl_attr_put(ask.header, four ? CTA_IP_V4_DST : CTA_IP_V6_DST, ip_len(ip),
+                 ip->bytes);
+    mnl_attr_nest_end(ask.header, part);
+    part = mnl_attr_nest_start(ask.header, CTA_TUPLE_PROTO);
+    mnl_attr_put_u8(ask.header, CTA_PROTO_NUM, IPPROTO_TCP);
+    mnl_attr_put_u16(ask.header, CTA_PROTO_SRC_PORT, htons(peer->port));
+    mnl_attr_put_u16(ask.header, CTA_PROTO_DST_PORT, htons(peer->own_port));
+    mnl_attr_nest_end(ask.header, part);
+    mnl_attr_nest_end(ask.header, tuple);
+    return netlink_ask_on(socket, &ask, NULL, NULL);
+}
+
+void connections_untrack(const struct ip *ip, const struct peer *peers,
+                         size_t count)
+{
+    struct mnl_socket *socket;
+    int code = netlink_open(NETLINK_NETFILTER, 0, &socket);
+
+    if (code != 0)
+        return;
+    for (size_t i = 0; i < count && (code == 0 || code == ENOENT); i++)
+        code = untrack(socket, ip, &peers[i]);
+    mnl_socket_close(socket);
 }

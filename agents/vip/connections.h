@@ -32,4 +32,8 @@ int connections_list(struct mnl_socket *diag, const struct ip *ip,
 bool connections_is_open(struct mnl_socket *diag, const struct ip *ip,
                          int iface, const struct peer *peer);
 
+/* Makes this node's connection tracking forget them, if it has any. */
+void connections_untrack(const struct ip *ip, const struct peer *peers,
+                         size_t count);
+
 #endif

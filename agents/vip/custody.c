@@ -150,6 +150,21 @@ static void on_socket(const struct peer *peer, void *data)
         roster_found(custody->roster, peer);
 }
 
+/* If a client has not answered, the node's firewall may remember an earlier connection between
+ * the same ports, and drop the answer for its numbers. */
+static void wake(const struct custody *custody, const struct peer *peers,
+                 size_t count)
+{
+    int home;
+
+    if (custody->attempt == 1 &&
+        netns_visit(custody->held.place.netns, &home) == 0) {
+        connections_untrack(&custody->ip, peers, count);
+        netns_return(home);
+    }
+    tap_wake(&custody->tap, peers, count, custody->attempt);
+}
+
 static void sweep(struct custody *custody)
 {
     struct roster *roster = custody->roster;
@@ -161,8 +176,7 @@ static void sweep(struct custody *custody)
 
     if (roster->inherited)
         custody->attempt = 0;
-    tap_wake(&custody->tap, (const void *)sleepers.data, count,
-             custody->attempt);
+    wake(custody, (const void *)sleepers.data, count);
     buf_free(&sleepers);
     if (roster->inherited && again)
         syslog(LOG_INFO, "%s: resetting %zu earlier connections to %s",
@@ -182,6 +196,8 @@ static void sweep(struct custody *custody)
         (again ? WAKE_PAUSES_MS[custody->attempt++ % ROSTER_WAKES] : SWEEP_MS);
     if (again && custody->attempt == ANNOUNCING_ATTEMPT)
         custody->restore_ms = 0;
+    if (!again)
+        custody->attempt = 0;
 }
 
 /* --- both --- */
