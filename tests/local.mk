@@ -33,6 +33,7 @@ mutant_tests += tests/ocf/run-mysql-standby tests/ocf/run-redis-safety
 mutant_tests += tests/ocf/run-redis-settings
 mutant_tests += tests/ocf/run-pgsql-privileges tests/ocf/run-ports tests/ocf/run-redis-privileges
 mutant_tests += tests/ocf/run-pgsql-data tests/ocf/run-pgsql-rules
+mutant_tests += tests/ocf/run-pgsql-backlog tests/ocf/run-mysql-backlog
 mutant_tests += tests/ocf/run-pgsql-settings
 mutant_tests += tests/ocf/run-pgsql-full-disk tests/ocf/run-pgsql-lost-slots
 mutant_tests += tests/ocf/run-pgsql-versions
@@ -270,7 +271,7 @@ cluster_files = \
 EXTRA_DIST += \
 	$(database_tests) $(long_tests) tests/ocf/measure-pgsql-rewind \
 	$(lab_files) $(cluster_files) $(cluster_tests) \
-	$(ocf_scripts) tests/ocf/database tests/ocf/mysql tests/ocf/application.py tests/ocf/own-network tests/ocf/pgsql tests/ocf/pgsql-pair tests/ocf/redis tests/ocf/table tests/ocf/with-daemon \
+	$(ocf_scripts) tests/ocf/backlog tests/ocf/database tests/ocf/mysql tests/ocf/application.py tests/ocf/own-network tests/ocf/pgsql tests/ocf/pgsql-pair tests/ocf/redis tests/ocf/table tests/ocf/with-daemon \
 	tests/ocf/outside tests/ocf/watch-directory \
 	$(supervise_tests) tests/supervise/cases tests/supervise/no-init tests/supervise/tool \
 	tests/supervise/watcher \

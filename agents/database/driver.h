@@ -52,6 +52,10 @@ enum { DRIVER_TROUBLE_BYTES = 256, DATABASE_PORTS_BYTES = 96 };
 /* The same, if that standby shows another sign of a failure. */
 #define DRIVER_DOUBT_MS 1000
 
+/* A failover waits this long for a standby's backlog, so that the new primary has a synchronous
+ * standby from its first commit. */
+#define DRIVER_BACKLOG_MS(database) ((database)->urgent ? 80U : 500U)
+
 struct details;
 struct inventory;
 struct routes;
@@ -122,9 +126,17 @@ struct driver {
      * again. */
     int (*demote)(void *context);
 
-    /* After `demote` has returned EINPROGRESS in a failover, or on the node that is promoted:
-     * disconnects clients whose locks keep the server from applying. False: there were none.
-     * May be NULL. */
+    /* The first part of a standby's demotion. True: it acknowledges nothing more until `follow`,
+     * and still has a backlog after DRIVER_BACKLOG_MS, which it goes on applying. *received is its
+     * position after that, and includes every write that it has acknowledged. False, also if it
+     * is `truncated` or that position is not known: call `demote`. May be NULL. */
+    bool (*stop_receiving)(void *context, struct position *received);
+
+    /* Whether another node can `fetch` that backlog before it is applied. */
+    bool sends_backlog;
+
+    /* While a promotion or the primary waits for this server's backlog: disconnects clients whose
+     * locks keep it from being applied. False: there were none. May be NULL. */
     bool (*unblock)(void *context);
 
     /* Waits until a standby has applied the writes that it knows of now. EINPROGRESS: not by

@@ -478,14 +478,63 @@ static const char *accept_loss(void)
     return NULL;
 }
 
+static bool has_backlog(void)
+{
+    return standby->server->got > standby->server->len;
+}
+
+static bool is_overtaken(void)
+{
+    for (unsigned i = 0; i < servers_count; i++) {
+        if (&servers[i] != standby->server &&
+            servers[i].len < standby->server->got)
+            return false;
+    }
+    return true;
+}
+
+/* A backlog delays no failover if the others have it. If not, none of it is lost. */
+static const char *lose_primary_beside_backlog(void)
+{
+    const bool has_more = model_chance(2) == 0;
+    bool waits;
+
+    if (servers_count == 2 || servers_kind->in_place)
+        return NULL;
+    standby->server->lags = true;
+    cluster_await(has_backlog);
+    if (has_more) {
+        deafen_all_but(standby, true);
+        cluster_steps(LONG / 16);
+        deafen_all_but(NULL, false);
+    } else {
+        standby->server->deaf = true;
+        cluster_await(is_overtaken);
+    }
+    waits = cluster.policy.strict || cluster.record.acks == 0 ||
+            (has_more && !servers_table.sends_backlog);
+    for (unsigned i = 0; i < servers_count; i++)
+        waits = waits || servers[i].len < standby->server->oldest;
+    cluster_cut_power(primary);
+    standby->server->deaf = false;
+    if (waits)
+        cluster_steps(LONG / 4);
+    else if (!cluster_serves())
+        return "a failover waits for a backlog that it does not need";
+    standby->server->lags = false;
+    cluster_end_faults();
+    return ends_well("a standby with a backlog does not come back");
+}
+
 const char *rules_try(uint64_t number)
 {
     static const char *(*const situations[])(void) = {
-        write_on_standby, promote_by_hand, restart_with_less, restore,
-        other_database,   empty_directory, slow_copy,         refuse_questions,
-        cut_replication,  never_promoted,  never_synchronous, planned_stop,
-        accept_loss,      rejoin_with_less};
-    size_t which = number % (sizeof situations / sizeof situations[0]);
+        write_on_standby, promote_by_hand,   restart_with_less,
+        restore,          other_database,    empty_directory,
+        slow_copy,        refuse_questions,  cut_replication,
+        never_promoted,   never_synchronous, planned_stop,
+        accept_loss,      rejoin_with_less,  lose_primary_beside_backlog};
+    size_t which = number / 3 % (sizeof situations / sizeof situations[0]);
 
     primary = cluster_promoted();
     standby = &cluster.nodes[((size_t)(primary - cluster.nodes) + 1 +

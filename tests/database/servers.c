@@ -35,6 +35,8 @@ void servers_reset(unsigned count, unsigned kind)
 {
     servers_count = count;
     servers_kind = &kinds[kind % (sizeof kinds / sizeof kinds[0])];
+    servers_table.sends_backlog =
+        !servers_kind->relays && !servers_kind->in_place;
     servers_broken = NULL;
     servers_told = adopted = 0;
     last_id = 0;
@@ -75,6 +77,22 @@ static bool has_all_of(const struct database_server *server,
                        const struct database_server *other)
 {
     return other->got == 0 || has(server, &other->log[other->got - 1]);
+}
+
+/* How much of its log `source` sends to `server`. */
+static size_t sendable(const struct database_server *source,
+                       const struct database_server *server)
+{
+    return server->fetching && servers_table.sends_backlog ? source->got
+                                                           : source->len;
+}
+
+static bool continues(const struct database_server *source,
+                      const struct database_server *server)
+{
+    return server->got == 0 ||
+           (server->got <= sendable(source, server) &&
+            source->log[server->got - 1].id == server->log[server->got - 1].id);
 }
 
 /* From then on, a client counts on it. */
@@ -189,7 +207,7 @@ void servers_receive(struct database_server *server)
     if (!can_talk(server, source) ||
         (servers_kind->in_place && !source->open && !server->fetching))
         return;
-    if (source->oldest > server->got || !has_all_of(source, server) ||
+    if (source->oldest > server->got || !continues(source, server) ||
         server->unverified) {
         if (servers_kind->in_place)
             begin_copy(server, server->source);
@@ -197,7 +215,7 @@ void servers_receive(struct database_server *server)
             server->refused = true;
         return;
     }
-    if (server->got < source->len) {
+    if (server->got < sendable(source, server)) {
         change_data(server);
         server->log[server->got] = source->log[server->got];
         server->got++;
@@ -223,7 +241,7 @@ static void apply(struct database_server *server)
 
 void servers_apply(struct database_server *server)
 {
-    if (server->up && server->runs && !server->busy)
+    if (server->up && server->runs && !server->busy && !server->lags)
         apply(server);
 }
 
@@ -446,6 +464,23 @@ static unsigned count_ackers(const struct database_server *server)
     return count;
 }
 
+static struct position position_after(const struct database_server *server,
+                                      size_t writes)
+{
+    struct position position = {0};
+
+    for (size_t i = 0; i < writes; i++) {
+        const struct write *write = &server->log[i];
+        char author[16];
+
+        if (i + 1 < writes && write[1].author == write->author)
+            continue;
+        snprintf(author, sizeof author, "%u", write->author);
+        position_add(&position, author, write->number);
+    }
+    return position;
+}
+
 static int look(void *context, struct driver_status *seen)
 {
     struct database_server *server = context;
@@ -485,15 +520,7 @@ static int look(void *context, struct driver_status *seen)
         seen->stray = newest == AUTHOR_STRAY;
         seen->foreign = newest == AUTHOR_BEFORE || newest == AUTHOR_FOREIGN;
     }
-    for (size_t i = 0; i < server->len; i++) {
-        const struct write *write = &server->log[i];
-        char author[16];
-
-        if (i + 1 < server->len && write[1].author == write->author)
-            continue;
-        snprintf(author, sizeof author, "%u", write->author);
-        position_add(&seen->position, author, write->number);
-    }
+    seen->position = position_after(server, server->len);
     return 0;
 }
 
@@ -501,6 +528,8 @@ static int look(void *context, struct driver_status *seen)
 static int settle(struct database_server *server)
 {
     while (server->len < server->got) {
+        if (server->lags)
+            return EINPROGRESS;
         apply(server);
         if (model_chance(4) == 0)
             model_others();
@@ -537,6 +566,21 @@ static int close_server(void *context)
     return rc;
 }
 
+static bool stop_receiving(void *context, struct position *received)
+{
+    struct database_server *server = context;
+
+    if (servers_kind->in_place || !server->runs || server->refuses ||
+        server->open || server->torn || server->len == server->got ||
+        !(server->lags || model_is_unlucky(2)))
+        return false;
+    model_others();
+    forget(server);
+    *received = position_after(server, server->got);
+    model_others();
+    return true;
+}
+
 static bool has_applied(void *context, uint64_t until_ms)
 {
     struct database_server *server = context;
@@ -546,7 +590,8 @@ static bool has_applied(void *context, uint64_t until_ms)
     model_others();
     if (!server->runs || server->refuses)
         return false;
-    while (server->len < server->got && !server->busy && !model_is_unlucky(10))
+    while (server->len < server->got && !server->busy && !server->lags &&
+           !model_is_unlucky(10))
         apply(server);
     return server->len >= received;
 }
@@ -576,7 +621,7 @@ static int follow(void *context, const char *name)
         return 1;
     forget(server);
     if (settle(server) != 0)
-        return 1;
+        return server->lags ? EBUSY : 1;
     take_writes(server);
     server->source = servers_find(name);
     servers[server->source].acked[server - servers] = 0;
@@ -759,14 +804,15 @@ static bool drain(void *context, const char *node)
            has_all_of(&servers[servers_find(node)], server);
 }
 
-const struct driver servers_table = {.monitor = look,
-                                     .drain = drain,
-                                     .demote = close_server,
-                                     .has_applied = has_applied,
-                                     .follow = follow,
-                                     .follow_successor = follow_successor,
-                                     .fetch = fetch,
-                                     .rebuild = rebuild,
-                                     .send_copy = give,
-                                     .set_sync = require,
-                                     .promote = open_server};
+struct driver servers_table = {.monitor = look,
+                               .drain = drain,
+                               .demote = close_server,
+                               .stop_receiving = stop_receiving,
+                               .has_applied = has_applied,
+                               .follow = follow,
+                               .follow_successor = follow_successor,
+                               .fetch = fetch,
+                               .rebuild = rebuild,
+                               .send_copy = give,
+                               .set_sync = require,
+                               .promote = open_server};

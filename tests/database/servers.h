@@ -66,8 +66,9 @@ struct database_server {
     bool contests;   /* while the database was down */
     bool busy; /* with something long: nothing is received or applied for now */
 
-    bool deaf;    /* a firewall keeps it from replicating */
-    bool crawls;  /* no copy to it ends */
+    bool lags;   /* it receives and acknowledges, but applies nothing for now */
+    bool deaf;   /* a firewall keeps it from replicating */
+    bool crawls; /* no copy to it ends */
     bool refuses; /* it has no connection for the agent */
 
     /* a copy; survives the server */
@@ -132,7 +133,7 @@ void servers_write_by_hand(struct database_server *server);
 void servers_open_by_hand(struct database_server *server);
 
 /* Its context is a struct database_server. */
-extern const struct driver servers_table;
+extern struct driver servers_table;
 
 /* --- of cluster.c --- */
 

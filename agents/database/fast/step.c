@@ -355,9 +355,12 @@ static bool work(struct step *step, const struct record *record, bool promoted)
     step->order.followed = failover->followed && result != FAILOVER_BUSY;
     step->order.applying = record->ending && result == FAILOVER_WAITS &&
                            !is_reported(step, record);
-    step->order.again = result == FAILOVER_UNKNOWN || failover->followed ||
-                        step->order.applying || failover->in_doubt ||
-                        (failover->goes_ahead && result != FAILOVER_DONE);
+    step->order.again =
+        result == FAILOVER_UNKNOWN || failover->followed ||
+        step->order.applying || failover->in_doubt ||
+        (result == FAILOVER_WAITS &&
+         record_is_left_behind(record, record_get(record, action->self))) ||
+        (failover->goes_ahead && result != FAILOVER_DONE);
     /* Before the notes, which may wait for the group. */
     if (failover->writable)
         role_tell(action->ocf, ROLE_WRITABLE);

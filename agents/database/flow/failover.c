@@ -60,6 +60,7 @@ int failover_read_view(struct failover *failover, struct fitness_view *view)
     view->self = failover->self;
     view->now_ms = failover->now_ms;
     view->policy = &failover->policy;
+    failover->policy.sends_backlog = failover->driver->sends_backlog;
     if (failover_read_record(failover, &view->record) != 0 ||
         failover->store->read_health(failover->store_context, record,
                                      view->health) != 0)
@@ -244,16 +245,96 @@ static bool is_primary_lost(struct failover *failover, bool ending)
             view.health[primary - record->nodes].withdrawn);
 }
 
+/* The primary lacks a synchronous standby until this one has applied its backlog. */
+static bool is_missed(struct failover *failover)
+{
+    struct record record;
+    unsigned members = 0;
+
+    if (failover_read_record(failover, &record) != 0 ||
+        !record_is_left_behind(&record, record_get(&record, failover->self)))
+        return false;
+    for (size_t i = 0; i < record.count; i++)
+        members +=
+            record.nodes[i].member &&
+            members_is_awaited(&failover->policy, record.nodes[i].name) &&
+            failover->is_online(failover->online_context, record.nodes[i].name);
+    return members < failover->policy.acks;
+}
+
+static bool is_report_due(const struct fitness_view *view)
+{
+    const struct record *record = &view->record;
+
+    for (size_t i = 0; i < record->count; i++) {
+        if (state_of(record, &record->nodes[i]) == STATE_STANDBY &&
+            !record_is_applying(&record->nodes[i]) && !view->policy->absent[i])
+            return true;
+    }
+    return false;
+}
+
+/* Whether a promotion needs this standby's final position. */
+enum need { NEEDED, NOT_NEEDED, NOT_KNOWN_YET };
+
+static enum need report_backlog(struct failover *failover, bool ending,
+                                const struct position *received)
+{
+    struct fitness_view view;
+    struct record old, *record = &view.record;
+    int rc;
+
+    do {
+        if (failover_read_view(failover, &view) != 0)
+            return NEEDED;
+        if (record_is_left_behind(record, record_get(record, failover->self)))
+            return failover->chosen ? NEEDED : NOT_NEEDED;
+        old = *record;
+        record->ending = old.ending || ending;
+        if (!decision_report_backlog(record, failover->self, received))
+            return NEEDED;
+        rc = failover_write_record(failover, STATE_ON_UPDATE, &old, record);
+    } while (rc == EAGAIN);
+    if (rc != 0 || (failover->chosen && !is_primary_lost(failover, ending)))
+        return NEEDED;
+    if (decision_is_backlog_available(record, received, &failover->policy) &&
+        fitness_gives_way(&view))
+        return NOT_NEEDED;
+    return is_report_due(&view) ? NOT_KNOWN_YET : NEEDED;
+}
+
+/* True: this action must not wait for the server's backlog, because Pacemaker's promotion of another
+ * node would wait for the action. Each round takes DRIVER_BACKLOG_MS. */
+static bool defers_backlog(struct failover *failover, bool ending)
+{
+    enum { ROUNDS = 20 };
+    const struct driver *driver = failover->driver;
+    enum need need = NOT_KNOWN_YET;
+    struct position received;
+
+    if (driver->stop_receiving == NULL || failover->goes_ahead)
+        return false;
+    for (int i = 0; i < ROUNDS && need == NOT_KNOWN_YET; i++)
+        need = driver->stop_receiving(failover->driver_context, &received)
+                   ? report_backlog(failover, ending, &received)
+                   : NEEDED;
+    return need == NOT_NEEDED;
+}
+
 static int isolate(struct failover *failover, bool ending)
 {
     const struct driver *driver = failover->driver;
-    int rc = driver->demote(failover->driver_context);
+    void *context = failover->driver_context;
+    bool defers = defers_backlog(failover, ending);
+    int rc = defers ? EINPROGRESS : driver->demote(context);
 
-    return rc == EINPROGRESS && driver->unblock != NULL &&
-                   (failover->chosen || is_primary_lost(failover, ending)) &&
-                   driver->unblock(failover->driver_context)
-               ? driver->demote(failover->driver_context)
-               : rc;
+    if (rc != EINPROGRESS || driver->unblock == NULL)
+        return rc;
+    if (!defers && (failover->chosen || is_primary_lost(failover, ending)))
+        return driver->unblock(context) ? driver->demote(context) : rc;
+    if (is_missed(failover))
+        driver->unblock(context);
+    return rc;
 }
 
 enum failover_result failover_report(struct failover *failover, bool ending,

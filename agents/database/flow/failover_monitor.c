@@ -464,6 +464,13 @@ static int check_standby(struct failover *failover,
         *result = failover_demote(failover, false);
         return 0;
     }
+    /* As a member with a backlog, it would make commits wait. */
+    if (failover->driver->stop_receiving != NULL &&
+        record_is_left_behind(&record, record_get(&record, failover->self))) {
+        failover->reads = FAILOVER_READS_OLD;
+        *result = failover_demote(failover, false);
+        return *result == FAILOVER_DONE ? EAGAIN : 0;
+    }
     return follows(&record, failover->self, &status) && !status.refused
                ? keep_following(failover, &record, &status, result)
                : join(failover, &record, &status, result);

@@ -2,10 +2,13 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <string.h>
 
 #include "agents/database/mysql/clients.h"
+#include "agents/database/mysql/crash_marker.h"
+#include "agents/database/mysql/gtid_set.h"
 #include "agents/database/mysql/login.h"
-#include "agents/database/mysql/session.h"
+#include "agents/database/mysql/position.h"
 #include "agents/database/mysql/source.h"
 #include "lib/buf.h"
 
@@ -114,4 +117,68 @@ bool mysql_backlog_has_applied(void *context, uint64_t until_ms)
         session->conn = NULL;
     }
     return applied;
+}
+
+/* Whether the relay log has all that the server has acknowledged, and is applied without the
+ * agent's help. Leaves the row of mysql_source_query. */
+static bool applies_unaided(const struct mysql_session *session)
+{
+    struct mysql_conn *conn = session->conn;
+
+    return mysql_crash_marker_exists(session->ocf) &&
+           !mysql_crash_marker_is_truncated(session->ocf, conn) &&
+           mysql_source_query(conn) && mysql_source_runs(conn, "SQL") &&
+           mysql_source_filter(conn) == NULL &&
+           mysql_conn_number(conn, "SQL_Delay") == 0 &&
+           strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") != 0;
+}
+
+/* Needs the row of mysql_source_query. */
+static bool read_received(struct mysql_conn *conn, struct position *received)
+{
+    const char *column = mysql_dialect_of(conn)->received;
+    struct position relayed;
+
+    if (mysql_conn_is_mariadb(conn))
+        return mysql_position_parse(mysql_conn_text(conn, column), "",
+                                    &relayed) &&
+               mysql_dialect_state(conn) &&
+               mysql_dialect_position(conn, received) &&
+               mysql_position_merge(received, &relayed);
+    return mysql_conn_exec(
+               conn,
+               "SELECT GTID_SUBTRACT(CONCAT(@@GLOBAL.gtid_executed, ',', %s), "
+               "'') AS gtids",
+               mysql_conn_quoted(conn, column)) &&
+           mysql_gtid_set_position(mysql_conn_text(conn, "gtids"), received);
+}
+
+bool mysql_backlog_stop_receiving(void *context, struct position *received)
+{
+    struct mysql_session *session = context;
+    const uint64_t until_ms =
+        ocf_now_ms() + DRIVER_BACKLOG_MS(session->database);
+    struct mysql_conn *conn;
+
+    if (session->database->purpose == DATABASE_TO_STOP ||
+        !mysql_crash_marker_exists(session->ocf) ||
+        mysql_session_connect(session) != 0 || !applies_unaided(session))
+        return false;
+    conn = session->conn;
+    return mysql_source_stop(session->ocf, conn, "IO_THREAD") &&
+           !applies_by(conn, until_ms) && mysql_dialect_state(conn) &&
+           mysql_conn_number(conn, "is_read_only") != 0 &&
+           applies_unaided(session) && mysql_source_is_stopped(conn, "IO") &&
+           read_received(conn, received);
+}
+
+bool mysql_backlog_can_resume(const struct mysql_session *session,
+                              const char *node)
+{
+    struct mysql_conn *conn = session->conn;
+
+    return applies_unaided(session) && mysql_source_is_stopped(conn, "IO") &&
+           strcmp(mysql_source_host(conn),
+                  database_address(session->database, node)) == 0 &&
+           !applies_by(conn, 0);
 }

@@ -68,7 +68,9 @@ static int apply_relay_log(struct mysql_session *session)
 {
     const struct mysql_dialect *dialect = session->dialect;
     struct mysql_conn *conn = session->conn;
-    uint64_t until = budget_end_ms(session->database, BUDGET_PROGRESS);
+    uint64_t until = session->database->urgent
+                         ? session->database->progress_ms
+                         : budget_end_ms(session->database, BUDGET_PROGRESS);
     uint64_t check_ms = ocf_now_ms() + BLOCKED_MS;
 
     if (!mysql_read_only_release(session->database, conn) ||
@@ -196,7 +198,7 @@ static bool unblock(void *context)
         !mysql_backlog_stays_blocked(session->conn))
         return false;
     ocf_log(session->ocf, LOG_WARNING,
-            "a lock keeps this standby from applying writes that a promotion "
+            "a lock keeps this standby from applying writes that a failover "
             "waits for: disconnecting its clients");
     return mysql_clients_kill(session->conn, MYSQL_CLIENTS_ALL);
 }
@@ -341,12 +343,27 @@ static int fetch(void *context, const char *node, const struct position *until)
     return rc != 0 ? rc : fetch_from(session, node, until);
 }
 
+static int resume(struct mysql_session *session, const char *node)
+{
+    int rc =
+        mysql_param_is_semi(session->ocf)
+            ? mysql_lockout_announce(session->database, session->conn, node)
+            : 0;
+
+    if (rc == 0 && !mysql_conn_exec(session->conn, "START %s IO_THREAD",
+                                    session->dialect->standby))
+        return mysql_session_fail(session, "cannot start replication");
+    return rc;
+}
+
 static int follow(void *context, const char *node)
 {
     struct mysql_session *session = context;
     int rc = mysql_session_connect(session);
     uint64_t until;
 
+    if (rc == 0 && mysql_backlog_can_resume(session, node))
+        return resume(session, node);
     if (rc == 0)
         rc = stop_replication(session);
     /* Each monitor calls this again until `node` is the source. */
@@ -515,6 +532,8 @@ static int promote(void *context, uint64_t term)
 const struct driver mysql_driver = {.monitor = upkeep_and_report,
                                     .describe = mysql_describe,
                                     .demote = demote,
+                                    .stop_receiving =
+                                        mysql_backlog_stop_receiving,
                                     .unblock = unblock,
                                     .await_replay = mysql_backlog_await,
                                     .has_applied = mysql_backlog_has_applied,

@@ -11,6 +11,7 @@
 
 #include "agents/common/as_user.h"
 #include "agents/database/pgsql/account.h"
+#include "agents/database/pgsql/backlog.h"
 #include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/describe.h"
 #include "agents/database/pgsql/full_disk.h"
@@ -614,8 +615,12 @@ static int promote(void *context, uint64_t term)
 const struct driver pgsql_driver = {.monitor = pgsql_upkeep_and_report,
                                     .describe = pgsql_describe,
                                     .demote = demote,
-                                    .await_replay = pgsql_receiver_await_replay,
-                                    .has_applied = pgsql_receiver_has_applied,
+                                    .stop_receiving =
+                                        pgsql_backlog_stop_receiving,
+                                    .sends_backlog = true,
+                                    .unblock = pgsql_backlog_unblock,
+                                    .await_replay = pgsql_backlog_await,
+                                    .has_applied = pgsql_backlog_has_applied,
                                     .flush = pgsql_shutdown_flush,
                                     .drain = pgsql_shutdown_drain,
                                     .follow = follow,

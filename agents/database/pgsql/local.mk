@@ -11,6 +11,7 @@ dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-trial
 driver_sources += \
 	agents/database/pgsql/account.c agents/database/pgsql/account.h \
 	agents/database/pgsql/agent.c \
+	agents/database/pgsql/backlog.c agents/database/pgsql/backlog.h \
 	agents/database/pgsql/conn.c agents/database/pgsql/conn.h \
 	agents/database/pgsql/copy.c agents/database/pgsql/copy.h \
 	agents/database/pgsql/describe.c agents/database/pgsql/describe.h \

@@ -1,7 +1,6 @@
 #include "agents/database/pgsql/receiver.h"
 
 #include <assert.h>
-#include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
@@ -17,11 +16,6 @@ enum {
     WATCH_MS = 2000,  /* for streaming or replay to resume */
     CONNECT_MS = 300, /* for a new source */
     PAUSE_MS = 20,
-    REPLAY_PAUSE_MS = 5,
-    BLOCKED_MS = 1000,
-    ANSWER_MS = 2000,
-    /* The flushed WAL may end within a record, which is replayed only after the next flush. */
-    RECORD_BYTES = 256 << 10,
     SILENT_S = 10, /* wal_receiver_timeout */
     /* Lag is reported from FAR_MB, or from SOME_MB and LONG_S together. */
     FAR_MB = 256,
@@ -266,108 +260,4 @@ int pgsql_receiver_status(struct pgsql_session *session,
                  "primary_conninfo was changed");
     }
     return 0;
-}
-
-/* --- the WAL that a standby knows of, and has not yet replayed --- */
-
-/* Leaves the row. False also if the standby does not stream. */
-static bool query_replay(struct pgsql_conn *conn)
-{
-    pgsql_conn_set_deadline(conn, ocf_now_ms() + ANSWER_MS);
-    return pgsql_conn_query(
-               conn,
-               "SELECT (status = 'streaming')::int AS streams, "
-               "greatest(latest_end_lsn, pg_last_wal_receive_lsn()) - '0/0' AS "
-               "known, pg_last_wal_replay_lsn() - '0/0' AS replayed, "
-               "(pg_is_wal_replay_paused() OR EXISTS (SELECT FROM "
-               "pg_stat_get_activity(NULL) WHERE backend_type = 'startup' AND "
-               "(wait_event_type IN ('Lock', 'BufferPin') OR wait_event ~ "
-               "'^(RecoveryConflict|BufferCleanup)')))::int AS blocked FROM "
-               "pg_stat_get_wal_receiver()") &&
-           pgsql_conn_number(conn, "streams") == 1;
-}
-
-static int await_replayed(struct pgsql_conn *conn, uint64_t lsn,
-                          uint64_t until_ms)
-{
-    uint64_t moved_ms = ocf_now_ms();
-
-    while (pgsql_conn_number(conn, "replayed") + RECORD_BYTES < lsn) {
-        if (pgsql_conn_number(conn, "blocked") == 0)
-            moved_ms = ocf_now_ms();
-        else if (ocf_now_ms() - moved_ms >= BLOCKED_MS)
-            return 1;
-        if (ocf_now_ms() >= until_ms)
-            return EINPROGRESS;
-        poll(NULL, 0, REPLAY_PAUSE_MS);
-        if (!query_replay(conn))
-            return 1;
-    }
-    return 0;
-}
-
-int pgsql_receiver_await_replay(void *context, uint64_t until_ms)
-{
-    bool refused;
-    struct pgsql_conn *conn =
-        pgsql_session_peek(context, ocf_now_ms() + ANSWER_MS, &refused);
-    int rc = 1;
-
-    if (conn != NULL && query_replay(conn))
-        rc = await_replayed(conn, pgsql_conn_number(conn, "known"), until_ms);
-    pgsql_conn_close(conn);
-    return rc;
-}
-
-/* A process keeps its wait event until it runs again. */
-static bool is_asleep(uint64_t pid)
-{
-    char name[32], text[1024];
-
-    snprintf(name, sizeof name, "%" PRIu64 "/stat", pid);
-    smallfile_read(&(struct smallfile_dir){.path = "/proc"}, name, text,
-                   sizeof text);
-    return strstr(text, ") S ") != NULL;
-}
-
-/* If the WAL ends within a record, the LSNs stay apart, and the startup process waits for more.
- * EINPROGRESS: not by `until_ms`. 1: a query has failed. */
-static int replay_received(struct pgsql_conn *conn, uint64_t until_ms)
-{
-    uint64_t received = 0;
-
-    while (pgsql_conn_query(
-        conn, "SELECT pg_last_wal_receive_lsn() - '0/0' AS received, "
-              "pg_last_wal_replay_lsn() - '0/0' AS replayed, (SELECT pid FROM "
-              "pg_stat_get_activity(NULL) WHERE backend_type = 'startup' AND "
-              "wait_event IN ('RecoveryWalStream', "
-              "'RecoveryRetrieveRetryInterval')) AS idle")) {
-        if (received == 0)
-            received = pgsql_conn_number(conn, "received");
-        if ((received > 0 && pgsql_conn_number(conn, "replayed") >= received) ||
-            is_asleep(pgsql_conn_number(conn, "idle")))
-            return 0;
-        if (ocf_now_ms() + REPLAY_PAUSE_MS >= until_ms)
-            return EINPROGRESS;
-        poll(NULL, 0, REPLAY_PAUSE_MS);
-    }
-    return 1;
-}
-
-bool pgsql_receiver_has_applied(void *context, uint64_t until_ms)
-{
-    struct pgsql_session *session = context;
-    bool refused;
-    int rc;
-
-    if (session->conn == NULL && !session->unready)
-        session->conn = pgsql_session_peek(session, until_ms, &refused);
-    if (session->conn == NULL)
-        return false;
-    pgsql_conn_set_deadline(session->conn, until_ms);
-    rc = replay_received(session->conn, until_ms);
-    pgsql_conn_set_deadline(session->conn, session->database->deadline_ms);
-    if (rc == 1)
-        pgsql_session_disconnect(session);
-    return rc == 0;
 }

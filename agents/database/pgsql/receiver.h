@@ -39,8 +39,4 @@ bool pgsql_receiver_is_refused(const struct pgsql_session *session,
                                uint64_t segment,
                                char trouble[DRIVER_TROUBLE_BYTES]);
 
-/* `await_replay` and `has_applied` of driver.h. */
-int pgsql_receiver_await_replay(void *context, uint64_t until_ms);
-bool pgsql_receiver_has_applied(void *context, uint64_t until_ms);
-
 #endif

@@ -13,6 +13,9 @@ void compat_restore_appendix(const char *text, const char *appendix,
     /* An appendix that does not parse belongs to a record that was deleted since. */
     record_parse(buf_text(&whole), record);
     buf_free(&whole);
+    /* That agent may have let the term continue, and ended it again. */
+    for (size_t i = 0; i < record->count; i++)
+        record->nodes[i].received.count = 0;
 }
 
 bool compat_note_imports(struct record_node *own,

@@ -6,6 +6,7 @@
 #include "agents/database/rules/decision_explain.h"
 #include "agents/database/rules/members.h"
 #include "agents/database/rules/node_list.h"
+#include "agents/database/rules/state.h"
 
 /* Its newest write is neither in the term's base nor of this term. `term`: the one in which
  * it got that write, or a later one. */
@@ -111,6 +112,18 @@ void decision_report(struct record *record, const char *self,
         stop_copying(node);
 }
 
+bool decision_report_backlog(struct record *record, const char *self,
+                             const struct position *received)
+{
+    struct record_node *node = record_find(record, self);
+
+    if (!record->ending || state_of(record, node) != STATE_STANDBY ||
+        node->unconfirmed || !position_has(received, &node->position))
+        return false;
+    node->received = *received;
+    return true;
+}
+
 bool decision_is_surprised(const struct record *record, const char *self,
                            const struct provenance_data *data)
 {
@@ -208,6 +221,14 @@ static const struct position *newest(const struct record *record, bool members)
     return best;
 }
 
+/* Whether `position` has all that the node had received when it stopped acknowledging. */
+static bool has_backlog_of(const struct position *position,
+                           const struct record_node *node)
+{
+    return position != NULL && node->received.count > 0 &&
+           position_has(position, &node->received);
+}
+
 /* NULL if too many members are inconclusive. */
 static const struct position *needed_by_members(const struct record *record)
 {
@@ -216,7 +237,8 @@ static const struct position *needed_by_members(const struct record *record)
 
     for (size_t i = 0; i < record->count; i++)
         inconclusive += record->nodes[i].member &&
-                        !is_conclusive(record, &record->nodes[i]);
+                        !is_conclusive(record, &record->nodes[i]) &&
+                        !has_backlog_of(best, &record->nodes[i]);
     return inconclusive < record->acks && best != NULL &&
                    position_has(best, &record->base)
                ? best
@@ -360,6 +382,13 @@ static bool is_verified(const struct record *record,
             return true;
     }
     return false;
+}
+
+bool decision_is_backlog_available(const struct record *record,
+                                   const struct position *received,
+                                   const struct decision_policy *policy)
+{
+    return policy->sends_backlog || is_verified(record, received, policy);
 }
 
 /* A node that could be promoted in place of `own`, and has an import that `own` lacks; or NULL. */
@@ -572,6 +601,32 @@ static bool plan_without_loss(const struct record *record,
     return false;
 }
 
+/* Names a standby whose backlog has writes that `own` lacks, and can fetch. */
+static bool plan_backlog(const struct record *record,
+                         const struct record_node *own,
+                         const struct decision_policy *policy,
+                         struct decision *decision)
+{
+    if (!policy->sends_backlog || !own->member ||
+        state_of(record, own) != STATE_REPORTED)
+        return false;
+    for (size_t i = 0; i < record->count; i++) {
+        const struct record_node *node = &record->nodes[i];
+
+        if (!record_is_applying(node) || policy->silent[i] ||
+            policy->absent[i] ||
+            position_compare(&own->position, &node->received) !=
+                POSITION_BEHIND)
+            continue;
+        snprintf(decision->node, sizeof decision->node, "%s", node->name);
+        decision->until = node->received;
+        decision->verdict = VERDICT_FETCH;
+        decision_explain_source(own->name, decision);
+        return true;
+    }
+    return false;
+}
+
 static void explain_wait(const struct record *record, const char *self,
                          const struct record_node *left,
                          const struct decision_policy *policy,
@@ -637,7 +692,8 @@ void decision_promote(const struct record *record, const char *self,
         decision->verdict != VERDICT_REBUILD)
         return;
     if (plan_without_loss(record, own, &running, decision) ||
-        plan_without_loss(record, own, policy, decision))
+        plan_without_loss(record, own, policy, decision) ||
+        plan_backlog(record, own, &without_copies, decision))
         return;
     left = best_available(record, own, policy);
     if (left != NULL &&

@@ -15,6 +15,10 @@
  *   not matter which node that is. A final position stays known for the term, even if the
  *   node loses its data afterwards.
  *
+ *   A member with a backlog need not be final. It is enough that it acknowledges nothing more,
+ *   and that the most advanced member has all that it has received. It is then no member of the
+ *   new term until it joins.
+ *
  *   Data that the record cannot prove to be the database's (provenance.h) do not count and
  *   are never replaced. Unverified data are used only if no verified data will do.
  *
@@ -57,6 +61,7 @@ struct decision_policy {
     bool strict;          /* sync_strict */
     unsigned expected;    /* nodes that may hold data */
     bool despite_loss;    /* on_possible_loss=promote */
+    bool sends_backlog;   /* as in driver.h */
     /* Lists of nodes (node_list.h). leaving: Pacemaker is about to stop these standbys. */
     const char *nofailover, *nosync, *leaving;
     /* Those of `expected` that the record lacks, for people; "": not known. */
@@ -73,6 +78,16 @@ struct decision_policy {
 /* Records the position and the flags of an isolated server. */
 void decision_report(struct record *record, const char *self,
                      const struct provenance_data *data);
+
+/* In a term that is ending: records what a standby has received (`stop_receiving` of driver.h).
+ * False: that proves nothing about the writes that it has acknowledged. */
+bool decision_report_backlog(struct record *record, const char *self,
+                             const struct position *received);
+
+/* Whether a successor can get those writes before that standby has applied them. */
+bool decision_is_backlog_available(const struct record *record,
+                                   const struct position *received,
+                                   const struct decision_policy *policy);
 
 /* Whether decision_report would find foreign or stray data that the record does not have as
  * such, or no longer find them. */

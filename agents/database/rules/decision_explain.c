@@ -154,6 +154,11 @@ void decision_explain_wait(const struct record *record, const char *self,
     const char *node = left != NULL && !left->empty ? left->name : "NODE";
     char missing[DECISION_WHY_BYTES / 2];
 
+    if (record_is_applying(late)) {
+        because(decision, "%s is still applying what it has received",
+                late->name);
+        return;
+    }
     if (late != NULL) {
         decision_explain_unreported(late->name, decision);
         return;

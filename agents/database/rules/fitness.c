@@ -183,6 +183,15 @@ static bool has_candidate(const struct fitness_view *view)
     return false;
 }
 
+/* It has a backlog, and no planned move has chosen it. */
+static bool delays_failover(const struct fitness_view *view)
+{
+    const struct record *record = &view->record;
+
+    return record_is_applying(record_get(record, view->self)) &&
+           !record_is_final(record, record_get(record, record->primary));
+}
+
 static bool withholds(const struct fitness_view *view, struct health *health)
 {
     const struct health *before = previous(view);
@@ -192,7 +201,7 @@ static bool withholds(const struct fitness_view *view, struct health *health)
         return true;
     if (!health->promoted && does_another_serve(view))
         return outranked;
-    if (health->promoted || before->gave_way)
+    if (health->promoted || before->gave_way || delays_failover(view))
         outranked = health->gave_way = has_successor(view);
     if (!outranked)
         return false;

@@ -61,6 +61,18 @@ bool record_is_final(const struct record *record,
     return node != NULL && node->final && node->term == record->term;
 }
 
+bool record_is_applying(const struct record_node *node)
+{
+    return node != NULL && !node->final && node->received.count > 0;
+}
+
+bool record_is_left_behind(const struct record *record,
+                           const struct record_node *node)
+{
+    return node != NULL && !node->final && node->term < record->term &&
+           node->copies == 0;
+}
+
 static bool has_open_primary(const struct record *record)
 {
     return record->term > 0 &&
@@ -229,6 +241,11 @@ static bool parse_appendix(struct record *record, char *line)
                line != NULL &&
                snprintf(record->ahead, RECORD_NAME_BYTES, "%s", line) <
                    RECORD_NAME_BYTES;
+    if (strcmp(key, "received") == 0) {
+        node = line != NULL ? record_find(record, strsep(&line, " ")) : NULL;
+        return node != NULL && line != NULL &&
+               position_parse(line, &node->received);
+    }
     if (!foreign && !unsaved && strcmp(key, "unverified") != 0)
         return true;
     node = line != NULL ? record_find(record, strsep(&line, " ")) : NULL;
@@ -315,10 +332,16 @@ static void print_appendix(const struct record *record, struct buf *text)
     }
     for (size_t i = 0; i < record->count; i++) {
         const struct record_node *node = &record->nodes[i];
+        bool received =
+            record->ending && node->member && node->received.count > 0;
 
         if (text->len == from &&
-            (node->foreign || node->unverified || node->unsaved))
+            (node->foreign || node->unverified || node->unsaved || received))
             buf_printf(text, "\n");
+        if (received) {
+            position_print(&node->received, position);
+            buf_printf(text, "received %s %s\n", node->name, position);
+        }
         if (node->foreign)
             buf_printf(text, "foreign %s %d\n", node->name, node->contests);
         if (node->unsaved)

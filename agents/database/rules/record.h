@@ -28,6 +28,11 @@
  *      ahead 5 node2               node2 takes over for that term, ahead of Pacemaker;
  *                                  without `leased`, the primary has named it
  *      noted 4 4:1090              a position that the primary of that term has had
+ *      received node3 4:1102       node3 acknowledges nothing more, and is still applying its
+ *                                  backlog up to this position
+ *
+ *   `received` is written only while the term is ending, when no standby begins to follow. So it
+ *   is gone before that node acknowledges again. Any write by an older agent drops it too.
  *
  *   Agents from before the appendix stop reading at the empty line, and drop the rest when
  *   they write (record_store.h restores it). Unknown lines in it are skipped.
@@ -65,7 +70,7 @@ enum {
     RECORD_NODES = 16,
     RECORD_NAME_BYTES = 128,
     RECORD_TICKET_BYTES = 64,
-    RECORD_TEXT_BYTES = (RECORD_NODES + 2) * (2 * POSITION_TEXT_BYTES + 1280)
+    RECORD_TEXT_BYTES = (RECORD_NODES + 2) * (3 * POSITION_TEXT_BYTES + 1440)
 };
 
 /* The author of the position of a node whose restore is unfinished. */
@@ -77,8 +82,9 @@ struct record_node {
     bool member, next, final, truncated, unconfirmed, empty, diverged;
     bool foreign, unverified, unsaved, contests;
     struct position position;
-    struct position had; /* none: it has lost nothing */
-    uint64_t copies;     /* the term in which its copy began; 0: none */
+    struct position had;      /* none: it has lost nothing */
+    struct position received; /* none: it has reported no backlog */
+    uint64_t copies;          /* the term in which its copy began; 0: none */
     char ticket[RECORD_TICKET_BYTES]; /* "": it needs no donor */
     char donor[RECORD_NAME_BYTES];    /* "": the copy is being sent */
 };
@@ -113,6 +119,15 @@ struct record_node *record_node(struct record *record, const char *name);
 /* Whether it has reported its final position in the current term. `node` may be NULL. */
 bool record_is_final(const struct record *record,
                      const struct record_node *node);
+
+/* Whether it has reported what it has received, and not yet its final position. `node` may be
+ * NULL. */
+bool record_is_applying(const struct record_node *node);
+
+/* Whether a term has begun without its final position, and it has not reported since. `node` may
+ * be NULL. */
+bool record_is_left_behind(const struct record *record,
+                           const struct record_node *node);
 
 /* Whether `node` is the primary, and has not reported its final position. */
 bool record_is_primary(const struct record *record, const char *node);

@@ -48,6 +48,20 @@ static void best_is_fetched(void **state)
     assert_false(record_get(&decision.next, "a")->member);
 }
 
+static void a_standby_that_lost_writes_reports_no_backlog(void **state)
+{
+    struct position received;
+
+    (void)state;
+    given(TERM_2
+          "ending 1\nnode b 2 member 2:15,1:10\nnode c 2 member,doubtful 1:10\n"
+          "node d 2 member 2:21,1:10\n");
+    assert_true(position_parse("2:20,1:10", &received));
+    assert_true(decision_report_backlog(&record, "b", &received));
+    assert_false(decision_report_backlog(&record, "c", &received));
+    assert_false(decision_report_backlog(&record, "d", &received));
+}
+
 static void one_that_is_silent_is_waited_for(void **state)
 {
     (void)state;
@@ -717,6 +731,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(best_is_fetched),
+        cmocka_unit_test(a_standby_that_lost_writes_reports_no_backlog),
         cmocka_unit_test(one_that_is_silent_is_waited_for),
         cmocka_unit_test(what_was_emptied_proves_nothing),
         cmocka_unit_test(a_primary_that_lost_data_proves_nothing),

@@ -1,6 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/database/rules/compat.h"
 #include "agents/database/rules/record.h"
 #include "lib/result.h"
 #include "tests/unit/unit.h"
@@ -155,6 +156,31 @@ static void a_note_counts_for_its_term(void **state)
     assert_ptr_equal(record_noted(&record), &record.base);
 }
 
+static void a_backlog_counts_while_the_term_is_ending(void **state)
+{
+    static const char sample[] =
+        "format 1\nterm 4\nprimary a\nacks 1\nbase 3:9\ncomplete 0\nending 1\n"
+        "node b 4 member 3:9\n\nreceived b 4:12,3:9\n";
+    static char text[RECORD_TEXT_BYTES];
+    static struct record record;
+
+    (void)state;
+    assert_int_equal(record_parse(sample, &record), 0);
+    assert_true(record_is_applying(record.nodes));
+    record_print(&record, text);
+    assert_string_equal(text, sample);
+    /* As an agent from before the appendix writes it. */
+    text[record_appendix(text) - text] = '\0';
+    compat_restore_appendix(text, record_appendix(sample), &record);
+    assert_false(record_is_applying(record.nodes));
+    assert_int_equal(record_parse(sample, &record), 0);
+    record.ending = false;
+    record_print(&record, text);
+    assert_string_equal(record_appendix(text), "");
+    assert_int_equal(record_parse("format 1\n\nreceived b 4:12\n", &record),
+                     RESULT_MALFORMED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -162,6 +188,7 @@ int main(void)
         cmocka_unit_test(refused),
         cmocka_unit_test(nodes),
         cmocka_unit_test(appendix),
+        cmocka_unit_test(a_backlog_counts_while_the_term_is_ending),
         cmocka_unit_test(a_claim_keeps_its_lease),
         cmocka_unit_test(a_note_counts_for_its_term),
     };
