@@ -72,13 +72,15 @@ static void look_at_thread(pid_t pid, pid_t thread, struct stall *stall)
     enum stall_state state = state_of(pid, thread);
     char name[TEXT_BYTES];
 
+    stall->running += state == STALL_BUSY;
     if (state <= stall->state)
         return;
     read_proc(pid, pid, "comm", name);
     name[strcspn(name, "\n")] = '\0';
     if (state < STALL_FULL && strncmp(name, "hotwarm-", 8) == 0)
         return;
-    *stall = (struct stall){.state = state, .pid = pid};
+    stall->state = state;
+    stall->pid = pid;
     snprintf(stall->name, sizeof stall->name, "%.15s", name);
 }
 

@@ -33,6 +33,7 @@ struct stall {
     enum stall_state state;
     pid_t pid;
     char name[STALL_NAME_BYTES];
+    unsigned running; /* threads, whatever `state` is */
 };
 
 /* Looks at the threads of `pid` and of its descendants, and keeps in *stall the first that is

@@ -1,6 +1,7 @@
 #include "agents/database/actions/action.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +14,7 @@
 #include "agents/database/flow/placement.h"
 #include "agents/database/pulse/pulse.h"
 #include "agents/database/report/ports.h"
+#include "agents/database/support/run_dir.h"
 #include "lib/event.h"
 
 /* --- for drivers --- */
@@ -95,13 +97,30 @@ static bool falters(void *context, const char *name)
 {
     struct action *action = context;
     const struct node *node = find_node(&action->database.nodes, name);
-    struct pulse_view own = pulse_look(action->ocf);
     char number[16];
 
     ask_daemon(action);
     snprintf(number, sizeof number, " %u ", node != NULL ? node->id : 0);
     return strstr(action->silent, number) != NULL ||
-           (own.fault == PULSE_WELL && !own.recovering && stalls(action, name));
+           (stalls(action, name) &&
+            pulse_confirm(action->ocf, ocf_now_ms() + DRIVER_DOUBT_MS) &&
+            !pulse_look(action->ocf).recovering);
+}
+
+void action_note_reopening(const struct action *action)
+{
+    char now[24];
+
+    snprintf(now, sizeof now, "%" PRIu64 "\n", ocf_now_ms());
+    smallfile_write(run_dir_of(action->ocf), "reopened", now);
+}
+
+static uint64_t since_reopening_ms(const struct ocf *ocf)
+{
+    char text[24];
+
+    smallfile_read(run_dir_of(ocf), "reopened", text, sizeof text);
+    return ocf_now_ms() + 1 - strtoull(text, NULL, 10);
 }
 
 void action_forget_online(struct action *action)
@@ -206,6 +225,7 @@ void action_begin_apart(struct action *action, struct ocf *ocf)
         .is_online = is_online,
         .try_port = ports_try,
         .falters = falters,
+        .open_ms = since_reopening_ms(ocf),
         .count_nodes = count_nodes,
         .online_context = action,
         .now_ms = event_now_ms()};

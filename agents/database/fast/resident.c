@@ -167,8 +167,11 @@ static void perform(struct resident *resident, struct resident_effect effect,
             answer->kind = RESIDENT_ON_ASSESSMENT_END;
         break;
     case RESIDENT_INTERRUPT_STEP:
+    case RESIDENT_KILL_STEP:
         if (resident->step > 0)
-            kill(resident->step, PROGRAM_INTERRUPT);
+            kill(resident->step, effect.kind == RESIDENT_KILL_STEP
+                                     ? SIGKILL
+                                     : PROGRAM_INTERRUPT);
         break;
     case RESIDENT_WATCH_SERVER:
         watch_server(resident, (pid_t)effect.value);

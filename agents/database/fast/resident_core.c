@@ -213,6 +213,9 @@ static void offer(const struct turn *turn)
     struct resident_core *core = turn->core;
 
     vacate(turn);
+    /* It may hang with the server, and only a new one can verify the next lease. */
+    if (core->step.phase != RESIDENT_WAITS)
+        emit(turn, RESIDENT_KILL_STEP, 0);
     core->lease.due_ms = core->lease.valid_until_ms =
         turn->now_ms + OFFER_LEASES * core->order.lease_ms;
     core->offer.due_ms = core->lease.due_ms + core->offer.pause_ms;

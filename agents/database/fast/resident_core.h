@@ -90,6 +90,7 @@ struct resident_effects {
             RESIDENT_START_STEP, /* value: enum step_fact */
             RESIDENT_START_ASSESSMENT,
             RESIDENT_INTERRUPT_STEP,
+            RESIDENT_KILL_STEP,
             RESIDENT_WATCH_SERVER, /* value: its pid, or 0 */
             RESIDENT_LOG_LAPSE,
             RESIDENT_EXIT

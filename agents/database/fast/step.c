@@ -349,6 +349,8 @@ static bool work(struct step *step, const struct record *record, bool promoted)
         result = failover_demote(failover, false);
     else
         result = failover_step(failover, promoted, &step->lease);
+    if (promoted && step->took_lease)
+        action_note_reopening(action);
     if ((!step->lease.managed || result == FAILOVER_DONE) &&
         failover->state == HEALTH_UNKNOWN)
         return result == FAILOVER_DONE;

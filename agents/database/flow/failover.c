@@ -165,6 +165,8 @@ int failover_monitor_server(struct failover *failover,
     if (rc == 0) {
         failover->position = status->position;
         failover->writable = status->writable;
+        if (failover->open_ms > 0 && status->waits_ms > failover->open_ms)
+            status->waits_ms = failover->open_ms;
     }
     return rc;
 }

@@ -97,6 +97,8 @@ struct failover {
                         struct decision_policy *policy);
     void *online_context; /* of these four */
     uint64_t now_ms;      /* since 1970 */
+    /* Standbys are not to blame for what a commit has waited before that long ago. 0: no limit. */
+    uint64_t open_ms;
 
     /* Results of the functions below. */
     enum health_state state;

@@ -137,8 +137,7 @@ static unsigned count_joining(struct failover *failover,
 }
 
 /* How many members will acknowledge a write. The server notices a power cut late, so the
- * cluster's membership counts. A standby that restarts has DRIVER_PATIENCE_MS. A step under a
- * lease leaves that to the monitor, because commits may have waited for the filter. */
+ * cluster's membership counts. A standby that restarts has DRIVER_PATIENCE_MS. */
 static unsigned count_ackers(struct failover *failover,
                              const struct record *record,
                              const struct driver_status *status, unsigned lost)
@@ -146,8 +145,7 @@ static unsigned count_ackers(struct failover *failover,
     unsigned online = without(failover_count_awaited(failover, record), lost) +
                       count_joining(failover, record);
 
-    return status->waits_ms >= DRIVER_PATIENCE_MS && status->ackers < online &&
-                   (failover->step == NULL || !failover->step->guarded)
+    return status->waits_ms >= DRIVER_PATIENCE_MS && status->ackers < online
                ? status->ackers
                : online;
 }

@@ -77,8 +77,9 @@ struct episode {
     struct remedy_facts facts;
     /* A shared fault does not end on all nodes at once. */
     uint64_t noted_until_ms[RECORD_NODES];
-    uint64_t permit_ms;  /* until when `refusal` holds */
-    const char *refusal; /* of a failover; NULL: it is allowed */
+    uint64_t permit_ms;   /* until when `refusal` holds */
+    const char *refusal;  /* of a failover; NULL: it is allowed */
+    uint64_t promoted_ms; /* when a node was last seen to be promoted */
     bool moving;
 };
 
@@ -102,7 +103,10 @@ static bool read_group(struct episode *episode)
         facts->noted[i] = ocf_now_ms() < episode->noted_until_ms[i];
         if (!action->failover.is_online(action, node))
             facts->health[i] = (struct health){.state = HEALTH_UNKNOWN};
+        if (facts->health[i].promoted)
+            episode->promoted_ms = ocf_now_ms();
     }
+    facts->vacant_ms = ocf_now_ms() - episode->promoted_ms;
     return action->store.why[0] == '\0';
 }
 
@@ -191,7 +195,7 @@ static void apply(struct episode *episode, enum remedy remedy)
 
 void reaction_remedy(struct ocf *ocf)
 {
-    struct episode episode = {.moving = false};
+    struct episode episode = {.promoted_ms = ocf_now_ms()};
 
     while (pulse_look(ocf).fault != PULSE_WELL) {
         ocf_renew_deadline(ocf);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "agents/database/rules/fitness.h"
 #include "agents/database/rules/node_list.h"
 
 static bool is_self(const struct remedy_facts *facts, const char *node)
@@ -62,8 +63,10 @@ enum remedy remedy_choose(const struct remedy_facts *facts)
     if (pulse->fault == PULSE_WELL)
         return REMEDY_NONE;
     if (!primary && !succeeds && !facts->promoted && !facts->has_role)
-        return has_substitute(facts, HEALTH_READY) ? REMEDY_WITHHOLD
-                                                   : REMEDY_NONE;
+        return has_substitute(facts, HEALTH_READY) &&
+                       facts->vacant_ms < FITNESS_YIELD_MS
+                   ? REMEDY_WITHHOLD
+                   : REMEDY_NONE;
     if (!pulse->unfit || (pulse->fault == PULSE_DISK && facts->endures_disk))
         return REMEDY_NONE;
     if (is_replaced(facts))

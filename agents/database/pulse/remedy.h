@@ -24,9 +24,10 @@ enum remedy {
 struct remedy_facts {
     const char *self, *nofailover;
     struct pulse_view pulse;
-    bool promoted;     /* by Pacemaker */
-    bool has_role;     /* role_is_held */
-    bool endures_disk; /* a stalled disk is only reported */
+    bool promoted;      /* by Pacemaker */
+    bool has_role;      /* role_is_held */
+    bool endures_disk;  /* a stalled disk is only reported */
+    uint64_t vacant_ms; /* for how long no node has been promoted */
     struct record record;
     /* Of the record's nodes. One that is offline has no health. */
     struct health health[RECORD_NODES];

@@ -100,8 +100,8 @@ static bool is_working(struct server_probe *probe)
         strstr(text, "nanosleep") != NULL)
         return true;
     stall_look(probe->pid, &stall);
-    if (stall.state != STALL_DISK)
-        return stall.state == STALL_BUSY;
+    if (stall.running > 0 || stall.state != STALL_DISK)
+        return stall.running > 0;
     probe->bytes =
         strtoull(read_field(stall.pid, "io", "\nread_bytes:", text), NULL, 10);
     probe->bytes +=

@@ -44,6 +44,7 @@ static const char *const EFFECT_NAMES[] = {
     [RESIDENT_START_STEP] = "step",
     [RESIDENT_START_ASSESSMENT] = "assess",
     [RESIDENT_INTERRUPT_STEP] = "interrupt",
+    [RESIDENT_KILL_STEP] = "kill",
     [RESIDENT_WATCH_SERVER] = "server",
     [RESIDENT_LOG_LAPSE] = "lapse",
     [RESIDENT_EXIT] = "exit"};
@@ -407,6 +408,10 @@ static void an_unfit_primary_offers_its_lease_ever_more_rarely(void **state)
         assert_int_equal(serve_after_offer(), earlier(ms, OFFERS_MS));
     unfit = false;
     assert_string_equal(tick_after(1), "arm ask");
+    begin_serving(FIRST);
+    begin_step();
+    unfit = true;
+    assert_string_equal(tick_after(1), "close release announce kill");
 }
 
 static void an_unmanaged_primary_offers_nothing(void **state)

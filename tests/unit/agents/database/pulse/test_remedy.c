@@ -43,6 +43,17 @@ static void an_unfit_primary_fails_over_unless_it_is_leased(void **state)
     }
 }
 
+/* A constraint may keep the well standby from being promoted. */
+static void a_score_returns_if_nobody_is_promoted(void **state)
+{
+    struct remedy_facts facts = facts_of("b", PULSE_LINK);
+
+    (void)state;
+    CHOOSES(REMEDY_WITHHOLD);
+    facts.vacant_ms = 30000;
+    CHOOSES(REMEDY_NONE);
+}
+
 static void a_shared_fault_has_no_remedy(void **state)
 {
     (void)state;
@@ -128,6 +139,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_unfit_primary_fails_over_unless_it_is_leased),
+        cmocka_unit_test(a_score_returns_if_nobody_is_promoted),
         cmocka_unit_test(a_shared_fault_has_no_remedy),
         cmocka_unit_test(a_primary_that_may_alone_have_writes_is_not_killed),
         cmocka_unit_test(only_a_stalled_disk_is_endured),
