@@ -38,7 +38,9 @@ static int run_monitor(struct ocf *ocf)
     return follows(ocf) ? vip_follow_monitor(ocf) : vip_place_monitor(ocf);
 }
 
-/* Whether Pacemaker is known to leave it alone: the administrator may then move it by hand. */
+#define VALUE "concat(' ',translate(@value,'AEFLNORSTUY','aeflnorstuy'),' ')"
+
+/* Whether Pacemaker may leave it alone: the administrator can then move it by hand. */
 static bool is_unmanaged(const struct ocf *ocf)
 {
     const char *node = getenv("OCF_RESKEY_CRM_meta_on_node"),
@@ -52,12 +54,12 @@ static bool is_unmanaged(const struct ocf *ocf)
                     "(crm_config|rsc_defaults|nodes/node[@uname='%s']|"
                     ".//primitive[@id='%.*s']/ancestor-or-self::*)/*/nvpair["
                     "(@name='maintenance-mode' or @name='maintenance') and "
-                    "contains(' true on yes y 1 ',concat(' ',@value,' ')) or "
+                    "contains(' true on yes y 1 '," VALUE ") or "
                     "@name='is-managed' and "
-                    "contains(' false off no n 0 ',concat(' ',@value,' '))"
+                    "contains(' false off no n 0 '," VALUE ")"
                     "]]/crm_config",
                     len, name, node, len, name) < (int)sizeof xpath &&
-           cib_find(xpath, ocf_part_ms(ocf, 1, 4)) == CIB_FOUND;
+           cib_find(xpath, ocf_part_ms(ocf, 1, 4)) != CIB_MISSING;
 }
 
 /* Pacemaker is asked without a lock, so that no failover waits for its answer. */

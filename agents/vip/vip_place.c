@@ -475,6 +475,9 @@ int vip_place_restore(struct ocf *ocf, bool may_add)
                     "%s was removed from %s by another program, and has been "
                     "added again",
                     vip.asked.ip, vip.iface.name);
+    } else if (code == OCF_SUCCESS) {
+        /* Another host may have got it while the link was down. */
+        code = vip_look_check_alone(ocf, &vip, 1, 0, OCF_ERR_GENERIC);
     }
     if (code != OCF_SUCCESS)
         return code;
