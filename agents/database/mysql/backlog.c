@@ -177,7 +177,8 @@ bool mysql_backlog_can_resume(const struct mysql_session *session,
 {
     struct mysql_conn *conn = session->conn;
 
-    return applies_unaided(session) && mysql_source_is_stopped(conn, "IO") &&
+    return mysql_crash_marker_is_following(session->ocf) &&
+           applies_unaided(session) && mysql_source_is_stopped(conn, "IO") &&
            strcmp(mysql_source_host(conn),
                   database_address(session->database, node)) == 0 &&
            !applies_by(conn, 0);

@@ -39,6 +39,14 @@ static bool read_marker(const struct ocf *ocf, char boot[64])
     return end != NULL;
 }
 
+bool mysql_crash_marker_is_following(const struct ocf *ocf)
+{
+    char marked_boot[64];
+
+    read_marker(ocf, marked_boot);
+    return marked_boot[0] != '\0';
+}
+
 /* Whether the node has rebooted since, and the relay log is not known to be flushed at each event. */
 static bool has_crashed(struct mysql_conn *conn, const char *marked_boot)
 {

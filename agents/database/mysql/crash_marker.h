@@ -27,6 +27,9 @@ int mysql_crash_marker_remove(const struct ocf *ocf);
 
 bool mysql_crash_marker_exists(const struct ocf *ocf);
 
+/* Whether replication was started to follow, and not for a fetch, which acknowledges nothing. */
+bool mysql_crash_marker_is_following(const struct ocf *ocf);
+
 /* Whether a crash may have lost part of the relay log, or part of it could not be applied. */
 bool mysql_crash_marker_is_truncated(const struct ocf *ocf,
                                      struct mysql_conn *conn);

@@ -388,7 +388,9 @@ bool decision_is_backlog_available(const struct record *record,
                                    const struct position *received,
                                    const struct decision_policy *policy)
 {
-    return policy->sends_backlog || is_verified(record, received, policy);
+    /* A successor that may accept a loss need not fetch it. */
+    return (policy->sends_backlog && !policy->despite_loss) ||
+           is_verified(record, received, policy);
 }
 
 /* A node that could be promoted in place of `own`, and has an import that `own` lacks; or NULL. */
