@@ -42,7 +42,8 @@ struct custody {
     pid_t restorer;
     unsigned attempt;
     size_t swept_count;
-    uint64_t inspect_ms, read_ms, sweep_ms, restore_ms; /* when each is due */
+    /* When each is due. */
+    uint64_t inspect_ms, read_ms, settle_ms, sweep_ms, restore_ms;
 };
 
 /* --- the address --- */
@@ -134,11 +135,13 @@ static bool read_tap(struct custody *custody, uint64_t now_ms)
     return false;
 }
 
+/* A client that has sent a FIN may wait for a reset that has not left the node. */
 static bool is_open(const struct peer *peer, void *data)
 {
     const struct custody *custody = data;
 
-    return connections_is_open(custody->sockets, &custody->ip,
+    return !custody->usable ||
+           connections_is_open(custody->sockets, &custody->ip,
                                custody->tap.iface, peer);
 }
 
@@ -222,11 +225,13 @@ uint64_t custody_step(struct custody *custody, struct pollfd fds[CUSTODY_FDS])
             custody->sweep_ms = MIN(custody->sweep_ms, now_ms + CROWDED_MS);
         custody->read_ms = now_ms + BATCH_MS;
     }
-    if (now_ms >= custody->inspect_ms || is_sweep_due(custody, now_ms))
+    if (now_ms >= custody->inspect_ms || now_ms >= custody->settle_ms ||
+        is_sweep_due(custody, now_ms))
         inspect(custody, now_ms);
     if (now_ms >= custody->restore_ms)
         restore(custody, now_ms);
-    due_ms = roster_settle(custody->roster, now_ms, is_open, custody);
+    due_ms = custody->settle_ms =
+        roster_settle(custody->roster, now_ms, is_open, custody);
     if (is_sweep_due(custody, now_ms))
         sweep(custody);
 
@@ -278,6 +283,7 @@ struct custody *custody_begin(const char *resource, const struct held *held,
 
 void custody_end(struct custody *custody)
 {
+    custody->usable = false;
     if (custody->tap.fd >= 0) {
         read_tap(custody, ocf_now_ms());
         close(custody->tap.fd);
