@@ -62,11 +62,11 @@ static bool is_unmanaged(const struct ocf *ocf)
            cib_find(xpath, ocf_part_ms(ocf, 1, 4)) != CIB_MISSING;
 }
 
-/* Pacemaker is asked without a lock, so that no failover waits for its answer. */
+/* Pacemaker and the neighbours are asked without a lock, so that no failover waits for them. */
 static int run_restore(struct ocf *ocf)
 {
     struct vip vip;
-    int home = netns_home();
+    int home = netns_home(), code;
     bool may_add = vip_look_up(ocf, &vip) == OCF_NOT_RUNNING;
 
     netns_return(home);
@@ -77,6 +77,9 @@ static int run_restore(struct ocf *ocf)
                 vip.asked.ip);
         return OCF_NOT_RUNNING;
     }
+    code = vip_place_check_restore(ocf);
+    if (code != OCF_SUCCESS)
+        return code;
     held_lock(ocf);
     return follows(ocf) ? vip_follow_restore(ocf, may_add)
                         : vip_place_restore(ocf, may_add);

@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 
 #include "agents/common/netns.h"
+#include "agents/vip/announce.h"
 #include "agents/vip/duplicate.h"
 #include "agents/vip/vip_param.h"
 #include "lib/result.h"
@@ -157,6 +158,10 @@ int vip_look_check_alone(const struct ocf *ocf, const struct vip *vip,
         found = duplicate_look(&vip->iface, &vip->ip, times, who);
     }
     if (found == 0)
+        return OCF_SUCCESS;
+    /* The successor is no duplicate. The lease may have ended while the question was out. */
+    if (ocf_given(ocf, VIP_FOLLOWS) && vip->there.iface != 0 &&
+        announce_is_filtered(&vip->iface, &vip->ip))
         return OCF_SUCCESS;
     if (found != EADDRINUSE)
         return vip_look_fail(ocf, vip, "could not be checked for duplicates",

@@ -116,10 +116,6 @@ int vip_place_monitor(struct ocf *ocf)
         hold(ocf, &vip);
     if (code != OCF_SUCCESS || ocf_is_probe(ocf))
         return code;
-    /* Behind the filter of a lease that has ended, the successor is no duplicate. */
-    if (ocf_given(ocf, VIP_FOLLOWS) &&
-        announce_is_filtered(&vip.iface, &vip.ip))
-        return OCF_SUCCESS;
     thorough = ocf_level(ocf) >= 10;
     tell(ocf, &vip,
          ocf_given(ocf, VIP_ARP_COUNT_REFRESH)
@@ -449,6 +445,28 @@ static int put_back(const struct ocf *ocf, struct vip *vip,
     return add(ocf, vip, &network);
 }
 
+static bool find_way_back(struct vip *vip, const struct held *held)
+{
+    return !vip->nowhere && vip->own.iface == 0 &&
+           iface_find(held->place.nic, 0, &vip->iface) == 0 &&
+           iface_has_link(&vip->iface);
+}
+
+int vip_place_check_restore(const struct ocf *ocf)
+{
+    struct held held;
+    struct vip vip;
+    int code;
+
+    if (!held_recall(ocf_instance(ocf), &held))
+        return OCF_NOT_RUNNING;
+    code = vip_look_up(ocf, &vip);
+    if (code == OCF_SUCCESS ||
+        (code == OCF_NOT_RUNNING && find_way_back(&vip, &held)))
+        code = vip_look_check_alone(ocf, &vip, 1, 0, OCF_ERR_GENERIC);
+    return code;
+}
+
 int vip_place_restore(struct ocf *ocf, bool may_add)
 {
     struct held held;
@@ -463,21 +481,14 @@ int vip_place_restore(struct ocf *ocf, bool may_add)
         address_precedes_own(&vip.there)) {
         address_remove(&vip.there);
         code = put_back(ocf, &vip, &held);
-    } else if (code == OCF_NOT_RUNNING && may_add && !vip.nowhere &&
-               vip.own.iface == 0 &&
-               iface_find(held.place.nic, 0, &vip.iface) == 0 &&
-               iface_has_link(&vip.iface)) {
-        code = vip_look_check_alone(ocf, &vip, 1, 0, OCF_ERR_GENERIC);
-        if (code == OCF_SUCCESS)
-            code = put_back(ocf, &vip, &held);
+    } else if (code == OCF_NOT_RUNNING && may_add &&
+               find_way_back(&vip, &held)) {
+        code = put_back(ocf, &vip, &held);
         if (code == OCF_SUCCESS)
             ocf_log(ocf, LOG_WARNING,
                     "%s was removed from %s by another program, and has been "
                     "added again",
                     vip.asked.ip, vip.iface.name);
-    } else if (code == OCF_SUCCESS) {
-        /* Another host may have got it while the link was down. */
-        code = vip_look_check_alone(ocf, &vip, 1, 0, OCF_ERR_GENERIC);
     }
     if (code != OCF_SUCCESS)
         return code;

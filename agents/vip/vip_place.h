@@ -26,6 +26,10 @@ int vip_place_validate(const struct ocf *ocf);
 
 int vip_place_stop(struct ocf *ocf);
 
+/* Whether it is held, and no other host has got it while it or its link was away. That takes
+ * DUPLICATE_WAIT_MS, and needs no lock. */
+int vip_place_check_restore(const struct ocf *ocf);
+
 /* Announces an address that is held (held.h). One that is missing is added first, if `may_add`. */
 int vip_place_restore(struct ocf *ocf, bool may_add);
 
