@@ -5,7 +5,6 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 
@@ -15,6 +14,7 @@
 #include "agents/database/pgsql/standby_settings.h"
 #include "agents/database/pgsql/start.h"
 #include "agents/database/pgsql/status.h"
+#include "agents/database/pgsql/wal.h"
 
 enum {
     PAUSE_MS = 5,
@@ -149,88 +149,6 @@ bool pgsql_backlog_unblock(void *context)
         "backend_type = 'client backend' AND xact_start IS NOT NULL");
 }
 
-/* --- where the last whole record ends --- */
-
-/* The layout of a WAL page, in the machine's byte order. Each record begins with its length. */
-enum {
-    PAGE_BYTES = 8192,
-    ALIGNMENT = 8,
-    FLAGS_AT = 2,
-    ADDRESS_AT = 8,
-    REST_AT = 16, /* the length of the rest of a record from earlier pages */
-    HEADER_BYTES = 24,
-    LONG_HEADER_BYTES = 40,
-    CONTINUES = 1,
-    HAS_LONG_HEADER = 2
-};
-
-static void decode(const char *hex, size_t at, void *value, size_t size)
-{
-    for (size_t i = 0; i < size; i++) {
-        const char digits[] = {hex[2 * (at + i)], hex[2 * (at + i) + 1], '\0'};
-
-        ((unsigned char *)value)[i] = (unsigned char)strtoul(digits, NULL, 16);
-    }
-}
-
-static uint64_t length_at(const char *hex, size_t at)
-{
-    uint32_t length;
-
-    decode(hex, at, &length, sizeof length);
-    return ((uint64_t)length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
-}
-
-/* Where the last record ends that does so in the page at `lsn`; 0: none does. The padding after
- * a switch of segments is part of that record. */
-static uint64_t end_in_page(const char *hex, uint64_t lsn)
-{
-    uint64_t address, at, length, end = 0;
-    uint16_t flags;
-
-    decode(hex, FLAGS_AT, &flags, sizeof flags);
-    decode(hex, ADDRESS_AT, &address, sizeof address);
-    at = (flags & HAS_LONG_HEADER) != 0 ? LONG_HEADER_BYTES : HEADER_BYTES;
-    length = length_at(hex, (flags & CONTINUES) != 0 ? REST_AT : at);
-    while (address == lsn && length > 0 && at + length != PAGE_BYTES) {
-        if (at + length > PAGE_BYTES)
-            return end;
-        at += length;
-        end = lsn + at;
-        length = length_at(hex, at);
-    }
-    return lsn + PAGE_BYTES;
-}
-
-/* A source splits a record only between pages. 0: not known. */
-static uint64_t find_whole_end(struct pgsql_conn *conn, unsigned timeline,
-                               uint64_t lsn)
-{
-    uint64_t segment, end = 0, until_ms = ocf_now_ms() + ANSWER_MS;
-
-    if (lsn % PAGE_BYTES != 0)
-        return lsn;
-    pgsql_conn_query(
-        conn,
-        "SELECT bytes_per_wal_segment AS bytes FROM pg_control_init() WHERE "
-        "wal_block_size = %d AND max_data_alignment = %d",
-        PAGE_BYTES, ALIGNMENT);
-    segment = pgsql_conn_number(conn, "bytes");
-    while (end == 0 && segment > 0 && lsn > 0 && ocf_now_ms() < until_ms) {
-        lsn -= PAGE_BYTES;
-        if (!pgsql_conn_query(
-                conn,
-                "SELECT encode(pg_read_binary_file('pg_wal/%08X%08" PRIX64
-                "%08" PRIX64 "', %" PRIu64 ", %d), 'hex') AS page",
-                timeline, lsn >> 32, (lsn & UINT32_MAX) / segment,
-                lsn % segment, PAGE_BYTES) ||
-            strlen(pgsql_conn_text(conn, "page")) / 2 != PAGE_BYTES)
-            return 0;
-        end = end_in_page(pgsql_conn_text(conn, "page"), lsn);
-    }
-    return end;
-}
-
 /* --- the first part of a demotion --- */
 
 static bool end_receiver(struct pgsql_session *session)
@@ -270,7 +188,7 @@ static bool read_received(struct pgsql_session *session,
                           "SELECT pg_last_wal_receive_lsn() - '0/0' AS lsn"))
         return false;
     lsn = pgsql_conn_number(conn, "lsn");
-    received->parts[0].last = find_whole_end(conn, timeline, lsn);
+    received->parts[0].last = pgsql_wal_whole_end(conn, timeline, lsn);
     return PGSQL_CONN_HOLDS(
         conn,
         "pg_is_in_recovery() AND NOT EXISTS (" RECEIVER

@@ -292,9 +292,48 @@ static int prove_origin(struct pgsql_session *session, const char *node)
                : pgsql_session_fail(session, "cannot set hotwarm.origin");
 }
 
-/* For an isolated server that accepts queries. */
-static int prepare_to_follow(struct pgsql_session *session)
+/* See pgsql_receiver_is_abandoned. Only a restart makes the server read the record again. It has to
+ * get past that place without restore_command, which would bring the record back. */
+static int drop_abandoned_record(struct pgsql_session *session,
+                                 const char *node)
 {
+    const struct pgsql_paths *paths = &session->paths;
+    struct pgsql_position_text end;
+    struct position position;
+    uint64_t until_ms;
+    int rc = pgsql_status_position(session, &position);
+
+    if (rc != 0 || pgsql_paths_has(paths, PGSQL_FILE("unproven")) ||
+        !pgsql_receiver_is_abandoned(session, node, &position))
+        return rc;
+    pgsql_position_end(&position, &end);
+    ocf_log(session->ocf, LOG_NOTICE,
+            "restarting the standby without the incomplete WAL record at %s",
+            end.lsn);
+    if (pgsql_session_shut_down(session) != OCF_SUCCESS ||
+        PGSQL_SCRIPT(paths, "end_wal", paths->bin, paths->data, end.timeline,
+                     end.lsn) != OCF_SUCCESS)
+        return 1;
+    rc = pgsql_session_restart(session);
+    if (rc == 0)
+        rc = set_source(session, node);
+    if (rc == 0)
+        rc = pgsql_session_require_conn(session);
+    until_ms = pgsql_session_patience(session, LEAST_MS);
+    while (rc == 0 && ocf_now_ms() < until_ms &&
+           PGSQL_CONN_HOLDS(session->conn, "pg_last_wal_replay_lsn() <= '%s'",
+                            end.lsn))
+        poll(NULL, 0, STANDBY_PAUSE_MS);
+    return rc;
+}
+
+/* For an isolated server that accepts queries, and has replayed all whole records. */
+static int prepare_to_follow(struct pgsql_session *session, const char *node)
+{
+    int rc = drop_abandoned_record(session, node);
+
+    if (rc != 0)
+        return rc;
     if (strcmp(ocf_text(session->ocf, DATABASE_FAILOVER), "fast") == 0)
         pgsql_standby_settings_join(session);
     if (ocf_given(session->ocf, PGSQL_RESTORE) &&
@@ -321,7 +360,7 @@ static int follow(void *context, const char *node)
     pgsql_copy_drop(&session->paths);
     if (session->unready)
         return set_source(session, node);
-    rc = prepare_to_follow(session);
+    rc = prepare_to_follow(session, node);
     if (rc == 0)
         rc = prove_origin(session, node);
     if (rc != 0)
@@ -346,7 +385,7 @@ static int follow_successor(void *context, const char *node)
         pgsql_paths_has(&session->paths, PGSQL_FILE("unproven")))
         return follow(session, node);
     pgsql_copy_drop(&session->paths);
-    rc = prepare_to_follow(session);
+    rc = prepare_to_follow(session, node);
     return rc != 0 ? rc : set_source(session, node);
 }
 

@@ -38,4 +38,5 @@ driver_sources += \
 	agents/database/pgsql/status.c agents/database/pgsql/status.h \
 	agents/database/pgsql/sync.c agents/database/pgsql/sync.h \
 	agents/database/pgsql/unready.c agents/database/pgsql/unready.h \
-	agents/database/pgsql/upkeep.c agents/database/pgsql/upkeep.h
+	agents/database/pgsql/upkeep.c agents/database/pgsql/upkeep.h \
+	agents/database/pgsql/wal.c agents/database/pgsql/wal.h

@@ -9,6 +9,7 @@
 #include "agents/database/pgsql/libpq.h"
 #include "agents/database/pgsql/position.h"
 #include "agents/database/pgsql/standby_settings.h"
+#include "agents/database/pgsql/wal.h"
 #include "agents/database/support/route.h"
 
 enum {
@@ -100,6 +101,27 @@ bool pgsql_receiver_is_refused(const struct pgsql_session *session,
                  pgsql_libpq_error(conn));
     pgsql_libpq_close(conn);
     return !streaming && !early;
+}
+
+bool pgsql_receiver_is_abandoned(const struct pgsql_session *session,
+                                 const char *source,
+                                 const struct position *replayed)
+{
+    char trouble[DRIVER_TROUBLE_BYTES];
+    struct position rest = *replayed;
+    uint64_t segment;
+
+    if (!pgsql_conn_query(
+            session->conn,
+            "SELECT bytes_per_wal_segment AS bytes FROM pg_control_init()"))
+        return false;
+    segment = pgsql_conn_number(session->conn, "bytes");
+    rest.parts[0].last += segment;
+    return pgsql_wal_crosses_segment(session->conn, replayed, segment) &&
+           pgsql_receiver_is_refused(session, source, true, "", &rest, segment,
+                                     trouble) &&
+           !pgsql_receiver_is_refused(session, source, true, "", replayed,
+                                      segment, trouble);
 }
 
 /* --- querying the standby --- */
@@ -249,6 +271,15 @@ int pgsql_receiver_status(struct pgsql_session *session,
         if (!watch(session, replayed, &now))
             return pgsql_session_query_failed(session);
         diagnose(session, &now, replayed, status);
+        if (status->trouble[0] != '\0' &&
+            now.replayed == status->position.parts[0].last &&
+            pgsql_receiver_is_abandoned(session, status->source,
+                                        &status->position)) {
+            status->stopped = true;
+            snprintf(status->trouble, sizeof status->trouble,
+                     "the WAL ends within a record that %.80s does not have",
+                     status->source);
+        }
     }
     if (sscanf(now.conninfo, "host='%127[^']", address) == 1)
         route_check_source(session->database, address, status);

@@ -39,4 +39,11 @@ bool pgsql_receiver_is_refused(const struct pgsql_session *session,
                                uint64_t segment,
                                char trouble[DRIVER_TROUBLE_BYTES]);
 
+/* Whether the standby's next record reaches beyond its segment, and the primary `source` has left
+ * the timeline before that record. PostgreSQL then asks the new timeline for the rest of the record,
+ * also after a restart, and panics once that segment exists. */
+bool pgsql_receiver_is_abandoned(const struct pgsql_session *session,
+                                 const char *source,
+                                 const struct position *replayed);
+
 #endif
