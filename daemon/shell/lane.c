@@ -19,7 +19,8 @@
 enum {
     LANE_READ = 64 * 1024,
     LANE_RECORD_MAX = CORE_MESSAGE_MAX + 64 * 1024,
-    LANE_LOOK_MS = 20, /* least time between two checks of fitness */
+    LANE_PAUSE_MS = 600, /* two retransmissions */
+    LANE_LOOK_MS = 20,   /* least time between two checks of fitness */
     LANE_KEEPALIVE_S = 1,
     LANE_NONCE = 16
 };
@@ -49,7 +50,8 @@ struct lane {
     bool timed;
     /* whether it is fit */
     uint64_t looked_ns, moved_ns, acked, window_us;
-    uint64_t runs_ns; /* when the other end was last heard through CPG */
+    uint64_t runs_ns;  /* when the other end was last heard through CPG */
+    uint64_t heard_ns; /* and when on this lane */
     bool fit, awaits;
 };
 
@@ -323,6 +325,24 @@ static bool lane_take(struct lane *lane)
     return true;
 }
 
+/* TCP waits out its backoff although the other end is back. A new connection is quicker. The
+ * reset is needed because an orderly end would queue behind the lost data. */
+static void lane_renew_after_pause(struct lane *lane)
+{
+    const struct linger reset = {.l_onoff = 1};
+    uint64_t before_ns = lane->heard_ns;
+    struct tcp_info info = {0};
+    socklen_t len = sizeof(info);
+
+    lane->heard_ns = clock_monotonic_ns();
+    if (lane->heard_ns < before_ns + LANE_PAUSE_MS * 1000000ull ||
+        getsockopt(lane->fd, IPPROTO_TCP, TCP_INFO, &info, &len) < 0 ||
+        info.tcpi_retransmits == 0 || info.tcpi_unacked == 0)
+        return;
+    setsockopt(lane->fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
+    lane_break(lane, "the other end is back after a pause");
+}
+
 /* False: the socket has no more for now. */
 static bool lane_receive(struct lane *lane)
 {
@@ -335,6 +355,8 @@ static bool lane_receive(struct lane *lane)
         lane_break(lane, "the other end closed it");
     else if (count < 0 && errno != EAGAIN && errno != EINTR)
         lane_break(lane, strerror(errno));
+    else if (count > 0 && lane->ready)
+        lane_renew_after_pause(lane);
     return count == LANE_READ;
 }
 
