@@ -298,13 +298,12 @@ static bool is_same_succession(const struct record *a, const struct record *b)
 }
 
 /* It waits only in a term that is ending, and only while the successor stays the same. */
-static bool await_lease(struct failover *failover, const struct record *old,
-                        bool whole)
+static bool await_lease(struct failover *failover, const struct record *old)
 {
     const struct failover_lease *lease = failover->step;
     struct record record;
 
-    while (!lease->take(lease->context, whole)) {
+    while (!lease->take(lease->context, true)) {
         if (!old->ending || !lease->pause(lease->context) ||
             failover_read_record(failover, &record) != 0 ||
             !is_same_succession(&record, old))
@@ -319,7 +318,7 @@ static bool gets_lease_to_claim(struct failover *failover,
 {
     const struct failover_lease *lease = failover->step;
 
-    return await_lease(failover, record, true) ||
+    return await_lease(failover, record) ||
            (!record->ending &&
             lease->is_stalled(lease->context, record->primary));
 }
@@ -381,23 +380,14 @@ static void decline(struct failover *failover)
              EAGAIN);
 }
 
-/* The lease is taken again after the claim is in the record: the old primary may have had
- * it in between, but from now on it finds the claim before it admits clients. */
 static enum failover_result go_ahead(struct failover *failover,
                                      const struct failover_lease *lease,
-                                     const struct record *claimed)
+                                     bool needs_lease)
 {
-    bool needs_lease = record_awaits_lease(claimed);
     enum failover_result result;
     struct record record;
 
     failover->goes_ahead = true;
-    if (needs_lease && !await_lease(failover, claimed, false)) {
-        failover->state = HEALTH_WAITING;
-        snprintf(failover->why, sizeof failover->why,
-                 "waiting for the old primary's lease to end");
-        return FAILOVER_WAITS;
-    }
     failover->policy.despite_loss = false;
     result = failover_demote(failover, false);
     if (result != FAILOVER_DONE)
@@ -478,7 +468,7 @@ static enum failover_result tend_server(struct failover *failover,
     }
     if (record.ending &&
         failover_successor(failover, &record) == FAILOVER_THIS_NODE)
-        return go_ahead(failover, lease, &record);
+        return go_ahead(failover, lease, record_awaits_lease(&record));
     /* A monitor would first ask about the source, which may be silent. */
     if (record.ending &&
         is_standby(&record, record_get(&record, failover->self)))

@@ -180,6 +180,14 @@ static bool assume_role(struct failover *failover)
     if (failover_read_record(failover, &record) != 0 ||
         failover_successor(failover, &record) != FAILOVER_THIS_NODE)
         return false;
+    /* The old primary may have had the lease since the claim. But from now on, it finds the claim
+     * before it admits clients. */
+    if (record_awaits_lease(&record) &&
+        !failover->step->take(failover->step->context, false)) {
+        snprintf(failover->why, sizeof failover->why,
+                 "waiting for the old primary's lease to end");
+        return false;
+    }
     failover->step->assume_role(failover->step->context);
     return true;
 }
