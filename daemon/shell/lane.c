@@ -325,22 +325,23 @@ static bool lane_take(struct lane *lane)
     return true;
 }
 
-/* TCP waits out its backoff although the other end is back. A new connection is quicker. The
+/* TCP waits out its backoff although an end has only paused. A new connection is quicker. The
  * reset is needed because an orderly end would queue behind the lost data. */
-static void lane_renew_after_pause(struct lane *lane)
+static void lane_renew_after_pause(struct lane *lane, uint64_t *last_ns,
+                                   uint64_t now_ns)
 {
     const struct linger reset = {.l_onoff = 1};
-    uint64_t before_ns = lane->heard_ns;
+    uint64_t before_ns = *last_ns;
     struct tcp_info info = {0};
     socklen_t len = sizeof(info);
 
-    lane->heard_ns = clock_monotonic_ns();
-    if (lane->heard_ns < before_ns + LANE_PAUSE_MS * 1000000ull ||
+    *last_ns = now_ns;
+    if (now_ns < before_ns + LANE_PAUSE_MS * 1000000ull ||
         getsockopt(lane->fd, IPPROTO_TCP, TCP_INFO, &info, &len) < 0 ||
         info.tcpi_retransmits == 0 || info.tcpi_unacked == 0)
         return;
     setsockopt(lane->fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
-    lane_break(lane, "the other end is back after a pause");
+    lane_break(lane, "it lost data during a pause");
 }
 
 /* False: the socket has no more for now. */
@@ -356,7 +357,7 @@ static bool lane_receive(struct lane *lane)
     else if (count < 0 && errno != EAGAIN && errno != EINTR)
         lane_break(lane, strerror(errno));
     else if (count > 0 && lane->ready)
-        lane_renew_after_pause(lane);
+        lane_renew_after_pause(lane, &lane->heard_ns, clock_monotonic_ns());
     return count == LANE_READ;
 }
 
@@ -471,7 +472,9 @@ bool lane_is_fit(struct lane *lane, uint64_t now_ns)
     if (!lane_is_ready(lane) ||
         now_ns < lane->looked_ns + LANE_LOOK_MS * 1000000ull)
         return lane_is_ready(lane) && lane->fit;
-    lane->looked_ns = now_ns;
+    lane_renew_after_pause(lane, &lane->looked_ns, now_ns);
+    if (!lane_is_ready(lane))
+        return false;
     if (getsockopt(lane->fd, IPPROTO_TCP, TCP_INFO, &info, &len) < 0)
         return lane->fit;
     if (!lane_waits_for_network(lane, &info) ||

@@ -18,8 +18,8 @@
  *   receiver that reads slowly, or is stopped, leaves it fit. If the lane is cut
  *   meanwhile, it is given up as soon as that receiver is heard through CPG. After
  *   LANE_LOST_MS the kernel closes a cut lane, even an idle one, and another address is
- *   tried. A lane whose other end speaks again after a silence, while data for it still wait
- *   for a retransmission, is closed at once.
+ *   tried. If data still wait for a retransmission when either end is back from a pause,
+ *   the lane is closed at once.
  *
  * OWNERSHIP
  *   The lane belongs to its creator until lane_close, which may be called from its own

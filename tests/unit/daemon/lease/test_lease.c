@@ -212,6 +212,19 @@ static void a_voter_is_silent_from_an_overdue_answer_to_any_message(
     assert_false(lease_is_silent(lease, 3, now));
 }
 
+static void a_holder_blames_nobody_for_its_own_pause(void **state)
+{
+    (void)state;
+    begin(3);
+    nodes[3].cut = true;
+    assert_true(take(1).granted);
+    now += 100;
+    assert_true(take(1).granted);
+    now += 1000;
+    assert_true(take(1).granted);
+    assert_false(lease_is_silent(&nodes[1].lease, 3, now));
+}
+
 static void two_voters_back_no_successor(void **state)
 {
     (void)state;
@@ -288,6 +301,7 @@ int main(void)
         cmocka_unit_test(only_the_holder_releases_and_only_what_it_had),
         cmocka_unit_test(
             a_voter_is_silent_from_an_overdue_answer_to_any_message),
+        cmocka_unit_test(a_holder_blames_nobody_for_its_own_pause),
         cmocka_unit_test(two_voters_back_no_successor),
         cmocka_unit_test(a_restarted_voter_backs_nobody),
         cmocka_unit_test(never_two_holders),
