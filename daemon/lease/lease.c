@@ -218,7 +218,8 @@ static void pursue(struct lease *lease, struct lease_name *row, uint64_t now_ms)
 
     lease->calls.voters(lease->calls.context, &newest, &committed);
     /* A holder that has lost its lease was itself paused or cut off. */
-    if (row->promised_to == lease->self && row->promised_until_ms < now_ms)
+    if (row->promised_to == lease->self && row->promised_until_ms != 0 &&
+        row->promised_until_ms < now_ms)
         memset(lease->debts, 0, sizeof lease->debts);
     if (wait_ms > 0 || now_ms - row->asked_ms >= row->ms) {
         finish(lease, row, (struct lease_answer){.wait_ms = wait_ms});

@@ -285,7 +285,7 @@ static void lane_on_record(struct lane *lane, uint8_t *record, size_t len)
     } else if (!lane->ready) {
         lane->ready = true;
         lane->fit = true;
-        lane->moved_ns = clock_monotonic_ns();
+        lane->moved_ns = lane->heard_ns = clock_monotonic_ns();
         lane_stop_timer(lane);
         events->ready(events->context, lane);
     } else {
@@ -356,8 +356,6 @@ static bool lane_receive(struct lane *lane)
         lane_break(lane, "the other end closed it");
     else if (count < 0 && errno != EAGAIN && errno != EINTR)
         lane_break(lane, strerror(errno));
-    else if (count > 0 && lane->ready)
-        lane_renew_after_pause(lane, &lane->heard_ns, clock_monotonic_ns());
     return count == LANE_READ;
 }
 
@@ -365,8 +363,11 @@ bool lane_drain(struct lane *lane)
 {
     lane->busy++;
     bool more = !lane->closed && lane->broken == NULL && lane_receive(lane);
+    bool heard = false;
     while (lane_take(lane))
-        ;
+        heard = true;
+    if (heard && !lane->closed && lane->ready)
+        lane_renew_after_pause(lane, &lane->heard_ns, clock_monotonic_ns());
     lane_tell_broken(lane);
     lane->busy--;
     lane_free_if_idle(lane);
