@@ -107,7 +107,7 @@ bool pgsql_receiver_is_abandoned(const struct pgsql_session *session,
                                  const char *source,
                                  const struct position *replayed)
 {
-    char trouble[DRIVER_TROUBLE_BYTES];
+    char refusal[DRIVER_TROUBLE_BYTES], trouble[DRIVER_TROUBLE_BYTES] = "";
     struct position rest = *replayed;
     uint64_t segment;
 
@@ -119,9 +119,10 @@ bool pgsql_receiver_is_abandoned(const struct pgsql_session *session,
     rest.parts[0].last += segment;
     return pgsql_wal_crosses_segment(session->conn, replayed, segment) &&
            pgsql_receiver_is_refused(session, source, true, "", &rest, segment,
-                                     trouble) &&
+                                     refusal) &&
            !pgsql_receiver_is_refused(session, source, true, "", replayed,
-                                      segment, trouble);
+                                      segment, trouble) &&
+           trouble[0] == '\0';
 }
 
 /* --- querying the standby --- */
