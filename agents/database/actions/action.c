@@ -107,12 +107,13 @@ static bool falters(void *context, const char *name)
             !pulse_look(action->ocf).recovering);
 }
 
-void action_note_reopening(const struct action *action)
+void action_note_reopening(struct action *action)
 {
     char now[24];
 
     snprintf(now, sizeof now, "%" PRIu64 "\n", ocf_now_ms());
     smallfile_write(run_dir_of(action->ocf), "reopened", now);
+    action->failover.open_ms = 1;
 }
 
 static uint64_t since_reopening_ms(const struct ocf *ocf)

@@ -396,11 +396,13 @@ static void start_step(const struct turn *turn)
     if (!filter->works && !filter->enforced)
         emit(turn, RESIDENT_TEST_FILTER, 0);
     check_expiry(turn);
-    core->last_step.facts = core->facts |
-                            (filter->enforced ? STEP_GUARDED : 0U) |
-                            (core->simulation.managed ? STEP_MANAGED : 0U) |
-                            (core->simulation.promotes ? 0U : STEP_UNWANTED) |
-                            (core->simulation.rank < 0 ? STEP_UNRANKED : 0U);
+    core->last_step.facts =
+        core->facts | (filter->enforced ? STEP_GUARDED : 0U) |
+        (filter->enforced && core->state != RESIDENT_SERVING ? STEP_CLOSED
+                                                             : 0U) |
+        (core->simulation.managed ? STEP_MANAGED : 0U) |
+        (core->simulation.promotes ? 0U : STEP_UNWANTED) |
+        (core->simulation.rank < 0 ? STEP_UNRANKED : 0U);
     core->last_step.covered = is_in(core->state, LEASED);
     core->last_step.ending = false;
     core->facts &= ~(unsigned)STEP_VACANT;

@@ -456,6 +456,8 @@ int step_run(struct ocf *ocf)
         say(&step.order, sizeof step.order);
     if (record.ending || record_is_primary(&record, step.action.self))
         turn_yield(false);
+    if ((step.facts & STEP_CLOSED) != 0)
+        action_note_reopening(&step.action);
     if (!would_hang(&step) &&
         turn_take(ocf, is_awaited(&step, &record) ? TURN_AWAITED : TURN_ROUTINE,
                   ocf_now_ms() + (step.lease.vacant ? RECORD_MS : TURN_MS))) {
@@ -485,7 +487,10 @@ int step_assess(struct ocf *ocf)
     simulation = simulation_ask(
         ocf_instance(ocf), action.self,
         strcmp(record.primary, action.self) != 0 ? record.primary : "");
-    say(&simulation, sizeof simulation);
+    /* During a cleanup, Pacemaker does not know that the primary runs. It is asked again. */
+    if (!record_is_primary(&record, action.self) || !simulation.complete ||
+        simulation.managed || simulation.maintained)
+        say(&simulation, sizeof simulation);
     action_end(&action);
     return OCF_SUCCESS;
 }

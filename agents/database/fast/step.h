@@ -32,7 +32,8 @@ enum step_fact {
     STEP_UNWANTED = 32, /* Pacemaker would promote no node */
     /* It would not promote this one, if the primary's were lost. A resident process from
      * before an upgrade never says so. */
-    STEP_UNRANKED = 64
+    STEP_UNRANKED = 64,
+    STEP_CLOSED = 128 /* the filter admits neither clients nor standbys */
 };
 
 struct step_order {

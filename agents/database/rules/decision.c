@@ -662,6 +662,21 @@ static bool needs_administrator(const struct record *record,
     return foreign != NULL;
 }
 
+/* Whether a running standby has yet to apply writes that `best` lacks. These are not lost. */
+static bool has_backlog_beyond(const struct record *record,
+                               const struct record_node *best,
+                               const struct decision_policy *running)
+{
+    for (size_t i = 0; i < record->count; i++) {
+        const struct record_node *node = &record->nodes[i];
+
+        if (record_is_applying(node) && !running->silent[i] &&
+            !position_has(&best->position, &node->received))
+            return true;
+    }
+    return false;
+}
+
 void decision_promote(const struct record *record, const char *self,
                       const struct decision_policy *policy,
                       struct decision *decision)
@@ -702,6 +717,7 @@ void decision_promote(const struct record *record, const char *self,
         running_standby(record, &left->position, policy) != NULL)
         left = running_standby(record, &left->position, policy);
     if (left == NULL || !policy->despite_loss ||
+        has_backlog_beyond(record, left, &running) ||
         !plan_promotion(record, own, &left->position, policy, decision))
         explain_wait(record, self, left, policy, decision);
 }

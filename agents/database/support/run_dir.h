@@ -17,7 +17,7 @@
  *   pulse.callback    pulse          all parameters; while it is being started
  *   pooler            pooler         the parameters for its commands; until the next command
  *   leaving           leaving        standbys that are about to stop; at most a minute
- *   reopened          action         when the primary last cancelled a claim to its lease
+ *   reopened          action         when the primary's filter was last known to be closed
  *   unanswered        halt           since when the server is silent; until it answers or starts
  *   settings.started  settings       the settings at the server's start; until the next start
  *   copy-attempts     copy_attempts  failed copies; until the node replicates

@@ -62,6 +62,21 @@ static void a_standby_that_lost_writes_reports_no_backlog(void **state)
     assert_false(decision_report_backlog(&record, "d", &received));
 }
 
+static void the_backlog_of_a_running_standby_is_no_accepted_loss(void **state)
+{
+    struct position received;
+
+    (void)state;
+    given(TERM_2 "ending 1\nnode b 2 member,closed 2:20,1:10\nnode c 2 member "
+                 "-\nnode a 2 - 1:10\n");
+    assert_true(position_parse("2:21,1:10", &received));
+    assert_true(decision_report_backlog(&record, "c", &received));
+    policy.despite_loss = true;
+    assert_int_equal(promote("b"), VERDICT_WAIT);
+    policy.absent[1] = true;
+    assert_int_equal(promote("b"), VERDICT_GO);
+}
+
 static void one_that_is_silent_is_waited_for(void **state)
 {
     (void)state;
@@ -732,6 +747,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(best_is_fetched),
         cmocka_unit_test(a_standby_that_lost_writes_reports_no_backlog),
+        cmocka_unit_test(the_backlog_of_a_running_standby_is_no_accepted_loss),
         cmocka_unit_test(one_that_is_silent_is_waited_for),
         cmocka_unit_test(what_was_emptied_proves_nothing),
         cmocka_unit_test(a_primary_that_lost_data_proves_nothing),
