@@ -247,21 +247,25 @@ static bool is_primary_lost(struct failover *failover, bool ending)
             view.health[primary - record->nodes].withdrawn);
 }
 
-/* The primary lacks a synchronous standby until this one has applied its backlog. */
+/* A failover has left another node behind too, and the primary lacks a synchronous standby until
+ * this one has applied its backlog. A planned move is no reason to end a backup. */
 static bool is_missed(struct failover *failover)
 {
     struct record record;
-    unsigned members = 0;
+    unsigned members = 0, behind = 0;
 
     if (failover_read_record(failover, &record) != 0 ||
         !record_is_left_behind(&record, record_get(&record, failover->self)))
         return false;
-    for (size_t i = 0; i < record.count; i++)
-        members +=
-            record.nodes[i].member &&
-            members_is_awaited(&failover->policy, record.nodes[i].name) &&
-            failover->is_online(failover->online_context, record.nodes[i].name);
-    return members < failover->policy.acks;
+    for (size_t i = 0; i < record.count; i++) {
+        const struct record_node *node = &record.nodes[i];
+
+        behind += record_is_left_behind(&record, node);
+        members += node->member &&
+                   members_is_awaited(&failover->policy, node->name) &&
+                   failover->is_online(failover->online_context, node->name);
+    }
+    return behind > 1 && members < failover->policy.acks;
 }
 
 static bool is_report_due(const struct fitness_view *view)
