@@ -19,8 +19,8 @@ enum { BUSY_MS = 20, CONNECT_MS = 1000, REPEAT_MS = 5000 };
     F(cpg_finalize)                                                            \
     F(cpg_context_get)                                                         \
     F(cpg_context_set)                                                         \
-    F(cpg_fd_get) F(cpg_local_get) F(cpg_join) F(cpg_dispatch)                 \
-        F(cpg_mcast_joined)
+    F(cpg_fd_get)                                                              \
+    F(cpg_local_get) F(cpg_join) F(cpg_dispatch) F(cpg_mcast_joined)
 
 static struct {
     void *handle;

@@ -34,7 +34,7 @@ enum {
 struct roster {
     size_t host_len;
     struct table entries;
-    TAILQ_HEAD(, roster_entry) young, news;
+    TAILQ_HEAD(roster_queue, roster_entry) young, news;
     bool urgent;    /* the news have a connection that others lack */
     bool inherited; /* there are new clients to wake; the caller resets it */
 };

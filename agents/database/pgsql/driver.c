@@ -298,7 +298,7 @@ static int drop_abandoned_record(struct pgsql_session *session,
                                  const char *node)
 {
     const struct pgsql_paths *paths = &session->paths;
-    struct pgsql_position_text end;
+    struct pgsql_position_text end = {.lsn = ""};
     struct position position;
     uint64_t until_ms;
     int rc = pgsql_status_position(session, &position);
