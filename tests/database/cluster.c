@@ -10,7 +10,8 @@
 #include "lib/mem.h"
 #include "tests/database/residents.h"
 
-enum { STACK = 1 << 20, CALM = 100000, HEALTH_LASTS_MS = 60000 };
+/* With AddressSanitizer, a step needs more than 1 MiB. It cannot reuse a stack of 4 MiB. */
+enum { STACK = 2 << 20, CALM = 100000, HEALTH_LASTS_MS = 60000 };
 
 static const char *const jobs[] = {"none",    "start",  "stop", "notify",
                                    "promote", "demote", "hold", "tend",
