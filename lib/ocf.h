@@ -180,7 +180,7 @@ bool ocf_explain_dispensable(const struct ocf *ocf);
 uint64_t ocf_now_ms(void);
 uint64_t ocf_deadline_ms(const struct ocf *ocf);
 
-/* For a process that an action has left behind: its time begins anew. */
+/* Restarts the time-out, for a process that keeps running after its action has ended. */
 void ocf_renew_deadline(struct ocf *ocf);
 
 /* The moment at which num/den of the time from the start to the deadline are

@@ -93,7 +93,7 @@ static void on_request(struct lease *lease, uint32_t sender, uint8_t type,
         end_promise(row, sender, id);
         return;
     }
-    /* The sender may have restarted since, and counts anew. */
+    /* A sender that has restarted numbers its requests from 1 again. */
     if (row->promised_until_ms <= now_ms)
         row->promised_id = 0;
     promise(row, sender, id, now_ms + ms);
