@@ -240,6 +240,7 @@ cluster_files = \
 	tests/cluster/lib/outages-group \
 	tests/cluster/lib/outages-rewind \
 	tests/cluster/lib/machines \
+	tests/cluster/lib/machines-checker \
 	tests/cluster/lib/machines-lab \
 	tests/cluster/lib/packages-database \
 	tests/cluster/lib/packages-install \
