@@ -156,9 +156,11 @@ lab_files = \
 	tests/lab/README.md \
 	tests/lab/common \
 	tests/lab/controller \
+	tests/lab/delay \
 	tests/lab/fence_lab \
 	tests/lab/lab \
 	tests/lab/layer \
+	tests/lab/link \
 	tests/lab/machine-boot \
 	tests/lab/machine-image \
 	tests/lab/machine-init \
