@@ -38,6 +38,7 @@ struct view {
     bool stuck;     /* a fault needs somebody */
     bool working;  /* a member copies or is busy, which may rightly take long */
     bool failures; /* Pacemaker lists some for the database */
+    bool alone;    /* the cluster has one node */
 };
 
 /* `member` may be NULL. The text of one rule may change all the time, as that of a copy does. */
@@ -211,6 +212,7 @@ static struct view look(const struct watch *watch)
         .health = json_object(), .serving = true, .settled = true};
     json_t *cluster = cluster_read();
 
+    view.alone = tree_size(cluster, "nodes") == 1;
     look_at(watch, cluster, "group", &view);
     look_at(watch, cluster, "name", &view);
     look_at(watch, cluster, "address", &view);
@@ -218,11 +220,12 @@ static struct view look(const struct watch *watch)
     return view;
 }
 
-/* Findings about the past or about the machine do not pass by waiting. */
+/* Findings about the past, the machine or the cluster's size do not pass by waiting. */
 static bool is_well(const struct view *view)
 {
     TREE_EACH (finding, view->health, "findings") {
         if (!tree_is(finding, "severity", "advice") &&
+            !(view->alone && rules_match(finding, DOCTOR_NO_REDUNDANCY)) &&
             !lines_has_word(
                 "old-failure slow-flush clock memory invalid-configuration",
                 tree_get_text(finding, "rule")))
