@@ -19,6 +19,7 @@ librecord_a_SOURCES = agents/database/flow/keys.h \
 	agents/database/rules/override.c agents/database/rules/override.h \
 	agents/database/rules/position.c agents/database/rules/position.h \
 	agents/database/rules/record.c agents/database/rules/record.h \
+	agents/database/rules/site.c agents/database/rules/site.h \
 	agents/database/rules/state.c agents/database/rules/state.h \
 	agents/database/flow/record_store.c agents/database/flow/record_store.h
 
@@ -82,6 +83,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/flow/failover_copy.c agents/database/flow/failover_monitor.c \
 	agents/database/flow/failover_promote.c agents/database/flow/failover_steps.h \
 	agents/database/flow/failover_fast.c \
+	agents/database/flow/failover_site.c \
 	agents/database/fast/fast.c agents/database/fast/fast.h \
 	agents/database/fast/guard.c agents/database/fast/guard.h \
 	agents/database/fast/guard_ring.c agents/database/fast/guard_ring.h \

@@ -70,8 +70,13 @@ tests_database_model_SOURCES = \
 	tests/database/rules.c tests/database/rules.h \
 	tests/database/servers.c tests/database/servers.h
 tests_database_model_LDADD = $(agent_libs)
+check_PROGRAMS += tests/database/sites
+tests_database_sites_SOURCES = tests/database/sites.c \
+	tests/database/site_servers.c tests/database/site_servers.h
+tests_database_sites_LDADD = $(agent_libs)
 database_tests = tests/database/run-model
-mutant_tests += tests/database/run-mutants tests/database/run-address-model
+mutant_tests += tests/database/run-mutants tests/database/run-address-model \
+	tests/database/run-site-mutants
 
 # --- tests/supervise: a daemon and Pacemaker tools that do as they are told, and a
 # client.

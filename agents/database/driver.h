@@ -20,6 +20,9 @@
  *        |  ^------ demote ------------.
  *        '--------- follow, fetch ---> standby     replicates from one other node
  *
+ *   With a second site, a `node` or `source` may be SITE_NODE (site.h). A server that follows it
+ *   never acknowledges a write. Its own standbys go on replicating while it changes its mode.
+ *
  *   A server that elects its primary by itself, as MongoDB does, does not fit.
  *
  * INVARIANTS (docs/design.md has the rules; tests/ocf checks them on each server)
@@ -41,7 +44,7 @@
 #include "agents/common/nodes.h"
 #include "agents/common/program.h"
 #include "agents/database/param.h"
-#include "agents/database/rules/record.h"
+#include "agents/database/rules/site.h"
 #include "lib/ocf.h"
 #include "lib/tally.h"
 
@@ -197,13 +200,25 @@ struct driver {
      * primary. */
     int (*set_sync)(void *context, const struct driver_sync *members);
 
-    /* Makes the server writable. `term` is the number of this promotion. Cancels a copy in
+    /* Makes the server writable. `term` is its site_term_name. Cancels a copy in
      * progress. If work remains once the server takes writes, it may call database_opened. */
     int (*promote)(void *context, uint64_t term);
 
     /* At the end of a monitor: adds what it can learn quickly over the existing connection
      * (details.h). It changes nothing, and sets no reason. May be NULL. */
     void (*describe)(void *context, struct details *details);
+
+    /* With a second site, after each read of the record, and so before `monitor` in a monitor. May be NULL. */
+    void (*note_site)(void *context, const struct record_site *site);
+
+    /* After a relay's `monitor`: sets what it knows of *lag. `theirs` is a recent position of the other
+     * site, or none. It changes nothing, and sets no reason. May be NULL. */
+    void (*measure)(void *context, const struct position *theirs,
+                    struct site_lag *lag);
+
+    /* As `drain`, for a move to the other site. True: the server has stopped serving, and *last
+     * includes all its commits. Either way, `demote` is called next. May be NULL. */
+    bool (*close_early)(void *context, struct position *last);
 };
 
 /* --- the server's process --- */

@@ -19,9 +19,26 @@ enum failover_result failover_wait_for(struct failover *failover,
 
 /* --- the record --- */
 
+static void note_informed(struct failover *failover)
+{
+    if (failover->site != NULL && !failover->informed)
+        failover->site->note(failover->online_context, FAILOVER_SITE_INFORMED);
+    failover->informed = true;
+}
+
 int failover_read_record(struct failover *failover, struct record *record)
 {
-    return failover->store->read(failover->store_context, record);
+    int rc = failover->store->read(failover->store_context, record);
+
+    if (rc != 0 || record->site.role == SITE_NONE)
+        return rc;
+    failover->relays = site_is_standby(record);
+    if (!site_may_open(record) && record->site.role != SITE_CLOSING &&
+        record->site.role != SITE_TAKING)
+        note_informed(failover);
+    if (failover->driver->note_site != NULL && failover->driver_context != NULL)
+        failover->driver->note_site(failover->driver_context, &record->site);
+    return 0;
 }
 
 int failover_write_record(struct failover *failover, enum state_event event,
@@ -116,10 +133,41 @@ bool failover_another_serves(struct failover *failover)
     return failover->serves;
 }
 
+/* A server that has restarted may not know its newest commit, so that is kept while the data have it. */
+static void publish_site(struct failover *failover, const struct record *record)
+{
+    bool works = failover->state == HEALTH_PRIMARY &&
+                 record_is_primary(record, failover->self);
+    struct site_report old, own = {.role = record->site.role,
+                                   .term = record->term,
+                                   .position = *record_noted(record),
+                                   .lag = {-1, -1, -1}};
+
+    failover->site->load(failover->online_context, &old);
+    snprintf(own.node, sizeof own.node, "%s", failover->self);
+    snprintf(own.why, sizeof own.why, "%s",
+             !works               ? failover->why
+             : failover->writable ? ""
+                                  : failover->relay_trouble);
+    own.sound =
+        works && own.why[0] == '\0' && failover->writable != failover->relays;
+    if (record_is_primary(record, failover->self) &&
+        position_has(&failover->position, &own.position))
+        own.position = failover->position;
+    if (works && !failover->writable)
+        own.lag = failover->lag;
+    if (own.lag.commit_ms < 0 && position_has(&own.position, &old.position))
+        own.lag.commit_ms = old.lag.commit_ms;
+    site_report_update(&own, record);
+    failover->site->save(failover->online_context, &own);
+}
+
 enum failover_result failover_publish(struct failover *failover, bool promoted,
                                       struct fitness_verdict *verdict)
 {
-    struct health health = {.state = failover->state, .promoted = promoted};
+    struct health health = {.state = failover->state,
+                            .promoted = promoted,
+                            .format = failover->format};
     struct fitness_view view;
 
     if (failover_read_view(failover, &view) != 0)
@@ -127,6 +175,13 @@ enum failover_result failover_publish(struct failover *failover, bool promoted,
     snprintf(health.why, sizeof health.why, "%s", failover->why);
     *verdict = fitness_judge(&view, &health);
     find_primary(failover, &view, &health);
+    if (failover->serves &&
+        (failover->writable || failover->state == HEALTH_STREAMING))
+        note_informed(failover);
+    if (failover->site != NULL && promoted &&
+        view.record.site.role != SITE_NONE &&
+        failover->successor != FAILOVER_ANOTHER_NODE)
+        publish_site(failover, &view.record);
     if (failover->successor == FAILOVER_THIS_NODE)
         verdict->withholds = false;
     else if (failover->successor == FAILOVER_ANOTHER_NODE && promoted)
@@ -189,6 +244,20 @@ int failover_set_sync(struct failover *failover, const struct record *record)
             node_list_has(failover->policy.nosync, node->name)};
     }
     return failover->driver->set_sync(failover->driver_context, &members);
+}
+
+enum failover_result failover_open_server(struct failover *failover,
+                                          const struct record *record)
+{
+    int rc = failover_set_sync(failover, record);
+
+    failover->state = HEALTH_PRIMARY;
+    failover->opened = true;
+    if (rc == 0)
+        rc = failover->driver->promote(failover->driver_context,
+                                       site_term_name(record));
+    failover->writable = rc == 0;
+    return failover_driver_result(failover, rc);
 }
 
 unsigned failover_count_awaited(struct failover *failover,
@@ -323,7 +392,8 @@ static bool defers_backlog(struct failover *failover, bool ending)
     enum need need = NOT_KNOWN_YET;
     struct position received;
 
-    if (driver->stop_receiving == NULL || failover->goes_ahead)
+    if (driver->stop_receiving == NULL || failover->goes_ahead ||
+        (failover->relays && failover->chosen))
         return false;
     for (int i = 0; i < ROUNDS && need == NOT_KNOWN_YET; i++)
         need = driver->stop_receiving(failover->driver_context, &received)
@@ -382,6 +452,8 @@ enum failover_result failover_report(struct failover *failover, bool ending,
         if (failover_read_record(failover, &old) != 0)
             return FAILOVER_UNKNOWN;
         record = old;
+        if (record.term == 0 && failover->founds)
+            site_found(&record);
         if (result == FAILOVER_DONE)
             decision_report(&record, failover->self, &data);
         record.ending = record.ending ||

@@ -81,6 +81,25 @@ enum failover_port {
 
 struct failover_lease;
 
+enum failover_site_event {
+    FAILOVER_SITE_INFORMED, /* remember `informed` until the node stops */
+    FAILOVER_SITE_ROUTINE, /* what follows may be interrupted, until the next event */
+    FAILOVER_SITE_TAKES, /* clients wait for this relay to open */
+    FAILOVER_SITE_MOVES, /* the primary is about to close for a move */
+    FAILOVER_SITE_CLOSES /* it is about to close for another reason */
+};
+
+/* Access to a second site (site.h). Each is called with `online_context`. */
+struct failover_site {
+    /* Sends this site's report. Without an answer, it sets only `why` of *other. */
+    void (*ask)(void *context, const struct site_report *own,
+                struct site_report *other);
+    /* This site's stored report; an empty one after a failure. */
+    void (*load)(void *context, struct site_report *own);
+    void (*save)(void *context, const struct site_report *own);
+    void (*note)(void *context, enum failover_site_event event);
+};
+
 struct failover {
     const char *self;
     struct decision_policy policy;
@@ -102,6 +121,13 @@ struct failover {
     /* Standbys are not to blame for what a commit has waited before that long ago. 0: no limit. */
     uint64_t open_ms;
 
+    const struct failover_site *site; /* NULL: none is configured */
+    bool founds;     /* a new database begins as a standby site */
+    uint64_t format; /* as in health.h */
+    /* Since this node's start, its site has taken writes, or has recorded that it must not. So the site has
+     * not been down unnoticed. */
+    bool informed;
+
     /* Results of the functions below. */
     enum health_state state;
     char why[DECISION_WHY_BYTES]; /* for FAILOVER_WAITS */
@@ -113,6 +139,10 @@ struct failover {
     bool contested; /* a promotion waits because the primary still serves */
     bool weakened;  /* commits wait for fewer standbys from now on */
     bool in_doubt;  /* they still wait for one that falters: look again soon */
+    bool relays;    /* the record was last seen as that of a standby site */
+    /* Of a relay in HEALTH_PRIMARY. "": it follows the other site. */
+    char relay_trouble[SITE_WHY_BYTES];
+    struct site_lag lag;
     /* Of failover_publish. `primary` is the record's; `serves`: it has reported that it takes
      * writes, and is not about to be replaced. */
     enum failover_successor successor;
@@ -173,6 +203,14 @@ void failover_hand_over(struct failover *failover, const char *node);
 
 /* As fitness_opens_unaided. */
 bool failover_opens_unaided(struct failover *failover, const char *node);
+
+/* With `site`, on any node and beside any action; they leave the server alone. The first acts on a report that
+ * the other site has sent, the second makes this site's, and the third exchanges them. False: the
+ * record cannot be read or written. */
+bool failover_site_hear(struct failover *failover,
+                        const struct site_report *other);
+bool failover_site_report(struct failover *failover, struct site_report *own);
+bool failover_site_call(struct failover *failover);
 
 /* What the resident process is to do about the lease, and the filter that enforces it. */
 enum failover_order {

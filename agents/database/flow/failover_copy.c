@@ -45,6 +45,8 @@ bool failover_copy_can_send(const struct record *record, const char *name)
 {
     const struct record_node *node = record_get(record, name);
 
+    if (strcmp(name, SITE_NODE) == 0)
+        return site_is_standby(record);
     return node != NULL && !node->diverged &&
            (!record_is_final(record, node) ||
             (!node->empty && node->had.count == 0));
@@ -88,7 +90,8 @@ static enum failover_result begin_copy(struct failover *failover,
         own->copies = record.term;
         rc = failover_write_record(failover, STATE_ON_COPY, &old, &record);
     } while (rc == EAGAIN);
-    if (rc == 0 && !record.ending && failover->driver->allow_rewind != NULL)
+    if (rc == 0 && (!record.ending || site_is_standby(&record)) &&
+        failover->driver->allow_rewind != NULL)
         failover->driver->allow_rewind(failover->driver_context);
     return failover_write_result(rc);
 }

@@ -49,7 +49,8 @@ static bool may_hand_over(const struct failover *failover,
                           const struct fitness_view *view, const char *node)
 {
     return strcmp(view->record.primary, failover->self) == 0 &&
-           !view->record.ending && is_ready(failover, view, node);
+           site_may_open(&view->record) && !view->record.ending &&
+           is_ready(failover, view, node);
 }
 
 bool failover_drain(struct failover *failover, const char *node, bool *demoted)
@@ -170,6 +171,8 @@ const char *failover_lease_obstacle(const struct failover *failover,
         return "the lease is turned off";
     if (!lease->managed)
         return "Pacemaker does not manage the primary";
+    if (!site_may_open(record))
+        return "this site is not the active one";
     if (failover->policy.acks == 0)
         return "replication is asynchronous";
     if (record->acks == 0 || !standbys)

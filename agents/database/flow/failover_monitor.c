@@ -220,6 +220,8 @@ static enum failover_result keep_serving(struct failover *failover,
 {
     enum failover_result result;
 
+    if (!failover_site_admits(failover, record))
+        return failover_site_lead(failover);
     failover->state = HEALTH_PRIMARY;
     result = update_members(failover, record, status);
     if (result != FAILOVER_DONE || failover_read_record(failover, record) != 0)
@@ -262,10 +264,17 @@ static enum failover_result give_way(struct failover *failover,
 enum failover_result failover_monitor_primary(struct failover *failover)
 {
     struct driver_status status;
-    enum failover_result result = failover_driver_result(
-        failover, failover_monitor_server(failover, &status));
+    enum failover_result result;
     struct record record;
 
+    /* A relay's status may have to wait for the other site. */
+    if (failover->site != NULL &&
+        failover_read_record(failover, &record) == 0 &&
+        site_is_standby(&record) &&
+        record_is_primary(&record, failover->self) && !record.ending)
+        return failover_site_lead(failover);
+    result = failover_driver_result(failover,
+                                    failover_monitor_server(failover, &status));
     if (result != FAILOVER_DONE)
         return result;
     if (failover_read_record(failover, &record) != 0)
@@ -477,8 +486,12 @@ static int check_standby(struct failover *failover,
 enum failover_result failover_monitor_standby(struct failover *failover)
 {
     enum failover_result result;
+    struct record record;
     int rc;
 
+    if (failover->site != NULL)
+        failover_read_record(failover,
+                             &record); /* for the driver's note_site */
     do {
         rc = check_standby(failover, &result);
     } while (rc == EAGAIN);

@@ -138,14 +138,9 @@ static enum failover_result fetch(struct failover *failover,
 enum failover_result failover_promote_server(struct failover *failover,
                                              const struct record *record)
 {
-    int rc = failover_set_sync(failover, record);
-
-    failover->state = HEALTH_PRIMARY;
-    failover->opened = true;
-    if (rc == 0)
-        rc = failover->driver->promote(failover->driver_context, record->term);
-    failover->writable = rc == 0;
-    return failover_driver_result(failover, rc);
+    return failover_site_admits(failover, record)
+               ? failover_open_server(failover, record)
+               : failover_site_lead(failover);
 }
 
 /* Precedes the change of the record, after which the previous primary starts to follow. */
@@ -232,6 +227,8 @@ enum failover_result failover_promote_reported(struct failover *failover)
                      "another node has taken over");
             return FAILOVER_WAITS;
         }
+        if (site_is_standby(&view.record))
+            return failover_site_lead(failover);
         for (size_t i = 0; i < view.record.count; i++)
             failover->policy.silent[i] =
                 failover->policy.silent[i] || !view.online[i];

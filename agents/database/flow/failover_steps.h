@@ -5,6 +5,7 @@
  *
  *      failover.c           the record, the server, demotion and health
  *      failover_copy.c      whole copies
+ *      failover_site.c      a second site
  *      failover_promote.c   promotion
  *      failover_monitor.c   the monitors
  *      failover_fast.c      going ahead of Pacemaker, and being confirmed
@@ -42,6 +43,10 @@ struct provenance_data failover_data_of(const struct driver_status *status);
  * monitor admits a standby that joins meanwhile. */
 int failover_set_sync(struct failover *failover, const struct record *record);
 
+/* Makes the server writable in the record's term, which must be its own. */
+enum failover_result failover_open_server(struct failover *failover,
+                                          const struct record *record);
+
 /* The members that are online, and that a commit may wait for. */
 unsigned failover_count_awaited(struct failover *failover,
                                 const struct record *record);
@@ -72,6 +77,16 @@ bool failover_copy_can_send(const struct record *record, const char *name);
 enum failover_result failover_copy_send(struct failover *failover,
                                         const struct record *record);
 
+/* --- failover_site.c --- */
+
+/* Whether the record's primary, which is this node, may take writes without further steps. */
+bool failover_site_admits(const struct failover *failover,
+                          const struct record *record);
+
+/* Otherwise these are the steps, as far as they can be taken now. At a standby site, it also makes a
+ * node that has reported the relay. */
+enum failover_result failover_site_lead(struct failover *failover);
+
 /* --- failover_promote.c --- */
 
 /* Whether the record's primary is another node, and may still serve clients. Then `contested` and
@@ -81,7 +96,7 @@ bool failover_is_contested(struct failover *failover);
 /* The rest of failover_promote, after this node has reported. */
 enum failover_result failover_promote_reported(struct failover *failover);
 
-/* Makes the server writable in the record's term, which must be its own. */
+/* failover_open_server, if its site allows that. */
 enum failover_result failover_promote_server(struct failover *failover,
                                              const struct record *record);
 

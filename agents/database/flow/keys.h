@@ -31,6 +31,9 @@
 #define DETAILS_SETTINGS_KEY "hotwarm:settings:%s:%s"
 /* ports; until all can be reached, or a few monitors are missed. */
 #define PORTS_KEY "hotwarm:ports:%s:%s"
+/* contact: this site's report, and the last one of the other site (rules/site.h). */
+#define SITE_KEY "hotwarm:site:%s"
+#define SITE_OTHER_KEY "hotwarm:other-site:%s"
 /* events. */
 #define EVENTS_KEY "hotwarm:events:%s"
 #define HEARD_KEY "hotwarm:heard:%s"

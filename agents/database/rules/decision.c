@@ -7,14 +7,16 @@
 #include "agents/database/rules/members.h"
 #include "agents/database/rules/needed.h"
 #include "agents/database/rules/node_list.h"
+#include "agents/database/rules/site.h"
 #include "agents/database/rules/state.h"
 
 /* Its newest write is neither in the term's base nor of this term. `term`: the one in which
- * it got that write, or a later one. */
+ * it got that write, or a later one. A relay may yet get such a write, so there decision_join decides. */
 static bool has_diverged(const struct record *record, uint64_t term,
                          const struct position *position)
 {
-    return term < record->term && !position_has(&record->base, position);
+    return !site_is_standby(record) && term < record->term &&
+           !position_has(&record->base, position);
 }
 
 /* The donor may have been replaced as primary since the copy began, and the copy may have begun
@@ -129,6 +131,22 @@ bool decision_is_surprised(const struct record *record, const char *self,
            (provenance == PROVENANCE_STRAY && !node->diverged);
 }
 
+/* Whether a node waits to learn that the relay has reached its position, or has left it aside. */
+static bool is_note_awaited(const struct record *record,
+                            const struct position *position)
+{
+    for (size_t i = 0; site_is_standby(record) && i < record->count; i++) {
+        const struct record_node *node = &record->nodes[i];
+
+        if (node->final &&
+            position_compare(&node->position, record_noted(record)) ==
+                POSITION_AHEAD &&
+            position_compare(&node->position, position) != POSITION_AHEAD)
+            return true;
+    }
+    return false;
+}
+
 bool decision_note(struct record *record, const struct position *position)
 {
     const struct position *noted = record_noted(record);
@@ -138,6 +156,7 @@ bool decision_note(struct record *record, const struct position *position)
         old_copy = old_copy || (record->nodes[i].copies > 0 &&
                                 record->nodes[i].copies < record->term);
     if (position_has_imports(noted, position) &&
+        !is_note_awaited(record, position) &&
         !(old_copy && position_has(&record->base, noted) &&
           !position_has(&record->base, position)))
         return false;
@@ -567,6 +586,10 @@ void decision_promote(const struct record *record, const char *self,
 void decision_join(const struct record *record, const char *self,
                    const struct position *position, struct decision *decision)
 {
+    enum position_relation to_relay =
+        site_is_standby(record)
+            ? position_compare(position, record_noted(record))
+            : POSITION_BEHIND;
     struct record_node *node;
 
     *decision = (struct decision){.verdict = VERDICT_WAIT, .next = *record};
@@ -584,11 +607,18 @@ void decision_join(const struct record *record, const char *self,
         return;
     if (node->copies > 0 || node->diverged ||
         has_diverged(record, node->term, position) ||
+        to_relay == POSITION_DIVERGED ||
         !position_has_imports(position, &record->base) ||
         (node->empty && !record->complete)) {
         decision->verdict = VERDICT_REBUILD;
         decision_explain_rebuild(
             node, position_has_imports(position, &record->base), decision);
+        return;
+    }
+    if (to_relay == POSITION_AHEAD) {
+        snprintf(decision->why, sizeof decision->why,
+                 "waiting until %s has all of this node's writes",
+                 record->primary);
         return;
     }
     decision->verdict = VERDICT_GO;

@@ -6,6 +6,7 @@
 #include "agents/database/rules/compat.h"
 #include "agents/database/rules/members.h"
 #include "agents/database/rules/node_list.h"
+#include "agents/database/rules/site.h"
 
 static bool is_self(const struct fitness_view *view, size_t i)
 {
@@ -84,12 +85,24 @@ bool fitness_may_copy_import(const struct fitness_view *view, char *why,
 
 /* --- promotion scores --- */
 
+static bool can_relay(const struct fitness_view *view, const char *name)
+{
+    const struct record_node *node = record_get(&view->record, name);
+
+    return node != NULL && !node->empty && !node->diverged &&
+           !node_list_has(view->policy->nofailover, name);
+}
+
 static enum verdict verdict_for(const struct fitness_view *view,
                                 const char *node,
                                 const struct decision_policy *policy)
 {
     struct decision decision;
 
+    if (site_is_standby(&view->record))
+        return can_relay(view, node) && !can_relay(view, view->self)
+                   ? VERDICT_GO
+                   : VERDICT_WAIT;
     decision_promote(&view->record, node, policy, &decision);
     return decision.verdict;
 }
@@ -240,7 +253,7 @@ static uint64_t find_missing_redundancy(const struct fitness_view *view,
 {
     const struct record *record = &view->record;
     unsigned standbys = 0, awaited = 0, successors = 0,
-             wanted = view->policy->acks;
+             wanted = site_is_standby(record) ? 0 : view->policy->acks;
     const char *lack = "";
     size_t worst = RECORD_NODES;
     bool broken, lasting = false;
@@ -288,13 +301,15 @@ static uint64_t find_missing_redundancy(const struct fitness_view *view,
 
 /* --- the verdict --- */
 
-/* It accepts writes, or did when it last answered. */
+/* It accepts writes, or did when it last answered, or only its site keeps it from that. */
 static bool is_serving(const struct fitness_view *view,
                        const struct health *health)
 {
     const struct health *before = previous(view);
 
     return health->state == HEALTH_PRIMARY ||
+           (health->promoted && !site_may_open(&view->record) &&
+            record_is_primary(&view->record, view->self)) ||
            (health->state == HEALTH_BUSY && health->promoted &&
             strcmp(view->record.primary, view->self) == 0 &&
             !view->record.ending && !before->gave_way);

@@ -52,6 +52,7 @@ void health_parse(const char *text, struct health *health)
     if (health->state == HEALTH_UNKNOWN)
         return;
     health->term = number(text, "term");
+    health->format = number(text, "format");
     health->promoted = number(text, "promoted") == 1;
     health->fitness =
         fitness < HEALTH_READY ? (enum health_fitness)fitness : HEALTH_READY;
@@ -77,4 +78,7 @@ void health_print(const struct health *health, char text[HEALTH_TEXT_BYTES])
         text[len++] = (char)((unsigned char)*at < ' ' ? ' ' : *at);
     text[len++] = '\n';
     text[len] = '\0';
+    if (health->format > 0)
+        snprintf(text + len, HEALTH_TEXT_BYTES - len, "format %" PRIu64 "\n",
+                 health->format);
 }

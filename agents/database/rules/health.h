@@ -53,8 +53,10 @@ struct health {
     enum health_state state;
     bool withdrawn; /* HEALTH_UNKNOWN because its server is not running */
     uint64_t term;  /* of the record */
-    bool promoted;  /* by Pacemaker */
-    bool gave_way;  /* it was promoted, and gave way to another node */
+    uint64_t
+        format; /* with site_nodes: the newest record that its processes read; else 0 */
+    bool promoted; /* by Pacemaker */
+    bool gave_way; /* it was promoted, and gave way to another node */
     enum health_fitness fitness;
     uint64_t since_ms;  /* since when it has had a `why`; 0: it has none */
     uint64_t yields_ms; /* since when it has waited for a fitter node */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/database/rules/site.h"
 #include "agents/database/rules/state.h"
 
 static bool may_serve(const struct record *record)
@@ -81,7 +82,7 @@ enum override_result override_reinit(struct record *record, const char *node)
         return OVERRIDE_UNREPORTED;
     if (may_serve(record) && strcmp(record->primary, node) == 0)
         return OVERRIDE_SERVING;
-    if (!has_source(record, own))
+    if (!site_is_standby(record) && !has_source(record, own))
         return OVERRIDE_NO_SOURCE;
     own->foreign = own->contests = false;
     if (own->copies == 0)

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "agents/database/rules/site.h"
+
 static bool has_reported_data(const struct record_node *node)
 {
     return (node->final || node->term > 0) &&
@@ -32,7 +34,8 @@ static bool has_own_import(const struct record *record,
                            const struct record_node *node,
                            const struct provenance_data *data)
 {
-    if (position_has_imports(&record->base, &data->position) ||
+    if (site_is_standby(record) ||
+        position_has_imports(&record->base, &data->position) ||
         position_has_imports(record_noted(record), &data->position))
         return false;
     if (data->copied)

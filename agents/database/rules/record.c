@@ -9,7 +9,9 @@
 #include "lib/mem.h"
 #include "lib/result.h"
 
-enum { FORMAT = 1 };
+static const char *const roles[SITE_ROLES] = {
+    "none",    "active", "closing", "offered", "recalling",
+    "standby", "taking", "unsure",  "deposed"};
 
 static const struct {
     const char *word;
@@ -134,6 +136,33 @@ static bool parse_number(const char *text, uint64_t *number)
     return *end == '\0';
 }
 
+const char *record_role_name(enum site_role role)
+{
+    return roles[role];
+}
+
+bool record_parse_role(const char *name, enum site_role *role)
+{
+    for (size_t i = 0; i < SITE_ROLES; i++) {
+        if (strcmp(roles[i], name) == 0) {
+            *role = (enum site_role)i;
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool parse_site(struct record_site *site, char *text)
+{
+    return record_parse_role(strsep(&text, " "), &site->role) &&
+           site->role != SITE_NONE &&
+           parse_number(strsep(&text, " "), &site->side) && site->side <= 1 &&
+           parse_number(strsep(&text, " "), &site->epoch) &&
+           parse_number(strsep(&text, " "), &site->move) &&
+           parse_number(strsep(&text, " "), &site->skipped) && text != NULL &&
+           position_parse(text, &site->until);
+}
+
 static bool parse_flags(char *text, struct record_node *node)
 {
     char *word;
@@ -198,6 +227,8 @@ static bool parse_line(struct record *record, char *line)
         return false;
     if (strcmp(key, "node") == 0)
         return parse_node(record, line);
+    if (strcmp(key, "site") == 0)
+        return parse_site(&record->site, line);
     if (strcmp(key, "base") == 0)
         return position_parse(line, &record->base);
     if (strcmp(key, "primary") == 0)
@@ -275,7 +306,7 @@ int record_parse(const char *text, struct record *record)
     line = strsep(&rest, "\n");
     if (strncmp(line, "format ", 7) != 0 || !parse_number(line + 7, &format))
         rc = RESULT_MALFORMED;
-    else if (format > FORMAT)
+    else if (format > RECORD_FORMAT)
         rc = RESULT_VERSION;
     while (rc == 0 && (line = strsep(&rest, "\n")) != NULL && *line != '\0') {
         if (!parse_line(&read, line))
@@ -286,6 +317,8 @@ int record_parse(const char *text, struct record *record)
             rc = RESULT_MALFORMED;
     }
     free(copy);
+    if (rc == 0 && (format == 2) != (read.site.role != SITE_NONE))
+        rc = RESULT_MALFORMED;
     if (rc == 0)
         *record = read;
     return rc;
@@ -354,14 +387,23 @@ static void print_appendix(const struct record *record, struct buf *text)
 void record_print(const struct record *record, char text[RECORD_TEXT_BYTES])
 {
     char position[POSITION_TEXT_BYTES];
+    const struct record_site *site = &record->site;
     struct buf all = {0};
 
     position_print(&record->base, position);
     buf_printf(&all,
                "format %d\nterm %" PRIu64 "\nprimary %s\nacks %u\nbase %s\n"
                "complete %d\nending %d\n",
-               FORMAT, record->term, record->primary, record->acks, position,
-               record->complete, record->ending);
+               site->role == SITE_NONE ? 1 : 2, record->term, record->primary,
+               record->acks, position, record->complete, record->ending);
+    if (site->role != SITE_NONE) {
+        position_print(&site->until, position);
+        buf_printf(&all,
+                   "site %s %" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64
+                   " %s\n",
+                   roles[site->role], site->side, site->epoch, site->move,
+                   site->skipped, position);
+    }
     if (record->changing) {
         position_print(&record->confirm, position);
         buf_printf(&all, "change %u %s\n", record->next_acks, position);

@@ -31,6 +31,10 @@
  *      received node3 4:1102       node3 acknowledges nothing more, and is still applying its
  *                                  backlog up to this position
  *
+ *   With a second site (site.h) it has format 2, which older agents refuse, and one more line:
+ *
+ *      site taking 1 2 6 3 4:1102    role, side, epoch, move, skipped, until
+ *
  *   `received` is written only while the term is ending, when no standby begins to follow. So it
  *   is gone before that node acknowledges again. Any write by an older agent drops it too.
  *
@@ -67,6 +71,7 @@
 #include "agents/database/rules/position.h"
 
 enum {
+    RECORD_FORMAT = 2, /* the newest that this build reads */
     RECORD_NODES = 16,
     RECORD_NAME_BYTES = 128,
     RECORD_TICKET_BYTES = 64,
@@ -89,6 +94,28 @@ struct record_node {
     char donor[RECORD_NAME_BYTES];    /* "": the copy is being sent */
 };
 
+enum site_role {
+    SITE_NONE = 0, /* there has never been a second site */
+    SITE_ACTIVE,
+    SITE_CLOSING,   /* a move is ordered; the primary may still take writes */
+    SITE_OFFERED,   /* it has closed, and the other site may take over */
+    SITE_RECALLING, /* the other site is asked to give that up */
+    SITE_STANDBY,
+    SITE_TAKING, /* a standby site that opens when it has `until` */
+    SITE_UNSURE, /* it was active, then down, and has not asked the other yet */
+    SITE_DEPOSED, /* the other site was promoted without an offer */
+    SITE_ROLES
+};
+
+struct record_site {
+    enum site_role role;
+    uint64_t side;    /* 0 at one site, and 1 at the other */
+    uint64_t epoch;   /* 0: it has not heard from the other site yet */
+    uint64_t move;    /* the last offer that it has made, taken or given up */
+    uint64_t skipped; /* see site_term_name */
+    struct position until;
+};
+
 /* All zeros: no node was ever promoted. */
 struct record {
     uint64_t term;
@@ -104,6 +131,7 @@ struct record {
     uint64_t leased, ahead_term, noted_term;
     char ahead[RECORD_NAME_BYTES];
     struct position noted;
+    struct record_site site;
     size_t count;
     struct record_node nodes[RECORD_NODES];
 };
@@ -146,6 +174,9 @@ const struct position *record_noted(const struct record *record);
 
 /* The node's reported position, before any later loss. */
 const struct position *record_had(const struct record_node *node);
+
+const char *record_role_name(enum site_role role);
+bool record_parse_role(const char *name, enum site_role *role);
 
 /* 0; RESULT_MALFORMED; RESULT_VERSION: a newer format. "" is an empty record. */
 int record_parse(const char *text, struct record *record);

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "agents/database/rules/compat.h"
-#include "agents/database/rules/record.h"
+#include "agents/database/rules/site.h"
 #include "lib/result.h"
 #include "tests/unit/unit.h"
 
@@ -49,6 +49,26 @@ static void read_back(void **state)
     assert_int_equal(record_parse(text, &record), 0);
 }
 
+/* As the first build with format 2 has stored it. */
+static void format_2(void **state)
+{
+    static const char stored[] = "format 2\nterm 4\nprimary node1\nacks "
+                                 "0\nbase 3:1048\ncomplete 0\nending 0\n"
+                                 "site taking 1 2 6 3 8:1102,3:1050\n"
+                                 "node node1 4 - 3:1048\n";
+    static char text[RECORD_TEXT_BYTES];
+    static struct record record;
+
+    (void)state;
+    assert_int_equal(record_parse(stored, &record), 0);
+    assert_int_equal(record.site.role, SITE_TAKING);
+    assert_int_equal(record.site.epoch, 2);
+    assert_int_equal(record.site.move, 6);
+    assert_int_equal(site_term_name(&record), 15);
+    record_print(&record, text);
+    assert_string_equal(text, stored);
+}
+
 static void refused(void **state)
 {
     static const char *const bad[] = {
@@ -69,6 +89,11 @@ static void refused(void **state)
         "format 1\nnode a 1 - -\nhad a -\n",
         "format 1\nnode a 1 - -\ncopies a 0\n",
         "format 1\nwhat 1\n",
+        "format 2\n",
+        "format 1\nsite active 0 2 0 0 -\n",
+        "format 2\nsite active 2 2 0 0 -\n",
+        "format 2\nsite active 0 2\n",
+        "format 2\nsite what 0 2 0 0 -\n",
     };
     static struct record record, before;
 
@@ -79,7 +104,7 @@ static void refused(void **state)
         assert_int_equal(record_parse(bad[i], &record), RESULT_MALFORMED);
         assert_memory_equal(&record, &before, sizeof record);
     }
-    assert_int_equal(record_parse("format 2\nelse 7\n", &record),
+    assert_int_equal(record_parse("format 3\nelse 7\n", &record),
                      RESULT_VERSION);
 }
 
@@ -185,6 +210,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(read_back),
+        cmocka_unit_test(format_2),
         cmocka_unit_test(refused),
         cmocka_unit_test(nodes),
         cmocka_unit_test(appendix),

@@ -1,0 +1,480 @@
+/* failover_site: what the promoted node does about a second site (site.h). See failover_steps.h. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agents/database/flow/failover_steps.h"
+#include "agents/database/rules/members.h"
+
+static enum failover_result waits(struct failover *failover, const char *why)
+{
+    failover->state = HEALTH_WAITING;
+    snprintf(failover->why, sizeof failover->why, "%s", why);
+    return FAILOVER_WAITS;
+}
+
+static void note(const struct failover *failover,
+                 enum failover_site_event event)
+{
+    if (failover->site != NULL)
+        failover->site->note(failover->online_context, event);
+}
+
+static bool leads(const struct failover *failover, const struct record *record)
+{
+    return record_is_primary(record, failover->self) && !record->ending;
+}
+
+/* --- reports --- */
+
+/* A node that may not be able to read a record with a site; NULL: there is none. */
+static const char *find_older(const struct fitness_view *view)
+{
+    for (size_t i = 0; i < view->record.count; i++) {
+        if (view->health[i].format < RECORD_FORMAT &&
+            (view->online[i] || view->record.nodes[i].member))
+            return view->record.nodes[i].name;
+    }
+    return NULL;
+}
+
+/* Returns as a store does. *record is the current one. */
+static int hear(struct failover *failover, const struct site_report *other,
+                bool fresh, struct record *record)
+{
+    struct fitness_view view;
+    int rc;
+
+    do {
+        if (failover_read_view(failover, &view) != 0)
+            return 1;
+        *record = view.record;
+        if ((record->site.role == SITE_NONE && find_older(&view) != NULL) ||
+            !site_hear(record, other, fresh))
+            return 0;
+        rc = failover_write_record(failover, STATE_ON_UPDATE, &view.record,
+                                   record);
+    } while (rc == EAGAIN);
+    return rc;
+}
+
+bool failover_site_hear(struct failover *failover,
+                        const struct site_report *other)
+{
+    struct record record;
+
+    return hear(failover, other, false, &record) == 0;
+}
+
+bool failover_site_report(struct failover *failover, struct site_report *own)
+{
+    struct fitness_view view;
+
+    failover->site->load(failover->online_context, own);
+    if (failover_read_view(failover, &view) != 0)
+        return false;
+    site_report_update(own, &view.record);
+    if (own->role == SITE_NONE && find_older(&view) != NULL)
+        snprintf(own->why, sizeof own->why,
+                 "%s has not reported that it supports a second site. After an "
+                 "upgrade, type there: hotwarm restart %s",
+                 find_older(&view), failover->policy.resource);
+    else if (own->role == SITE_NONE)
+        snprintf(own->why, sizeof own->why,
+                 "it has no primary yet, or is not the database that this site "
+                 "has followed");
+    return true;
+}
+
+/* Exchanges reports, and reads *record again. Without an answer, *other has no role, and a `why`. Returns
+ * as a store does. */
+static int call(struct failover *failover, struct record *record,
+                struct site_report *other)
+{
+    struct site_report own;
+
+    *other = (struct site_report){.why = "site_nodes is not set"};
+    if (failover->site != NULL && !failover_site_report(failover, &own))
+        return 1;
+    if (failover->site != NULL)
+        failover->site->ask(failover->online_context, &own, other);
+    return hear(failover, other, true, record);
+}
+
+bool failover_site_call(struct failover *failover)
+{
+    struct site_report other;
+    struct record record;
+
+    return call(failover, &record, &other) == 0;
+}
+
+/* --- the relay --- */
+
+static bool is_source(const struct record *record,
+                      const struct site_report *other)
+{
+    return other->epoch == record->site.epoch && other->sound &&
+           (other->role == SITE_ACTIVE || other->role == SITE_CLOSING);
+}
+
+static void explain_source(const struct site_report *other,
+                           char why[SITE_WHY_BYTES])
+{
+    snprintf(why, SITE_WHY_BYTES, "cannot follow " SITE_NODE ": %.450s",
+             other->why[0] != '\0' && other->role != SITE_STANDBY
+                 ? other->why
+                 : "it takes no writes");
+}
+
+/* FAILOVER_DONE: the copy is complete, and reported. */
+static enum failover_result copy(struct failover *failover)
+{
+    const struct decision decision = {
+        .node = SITE_NODE,
+        .why = "the log of " SITE_NODE " does not continue this node's data"};
+
+    return failover_copy_receive(failover, &decision);
+}
+
+/* For a node that has reported. FAILOVER_DONE: read the record again. */
+static enum failover_result begin_relay(struct failover *failover,
+                                        const struct record *record)
+{
+    const struct record_node *own = record_get(record, failover->self);
+    bool spoilt =
+        own->diverged || (own->copies > 0 && record->site.role != SITE_TAKING);
+    struct site_report other;
+    struct record next;
+
+    failover->state = HEALTH_WAITING;
+    if (own->foreign) {
+        decision_explain_foreign(own, &failover->policy, failover->why);
+        return FAILOVER_WAITS;
+    }
+    if (spoilt || own->empty) {
+        if (call(failover, &next, &other) != 0)
+            return FAILOVER_UNKNOWN;
+        if (!is_source(&next, &other)) {
+            explain_source(&other, failover->why);
+            return FAILOVER_WAITS;
+        }
+        if (spoilt || !position_has(&own->position, &other.position))
+            return copy(failover);
+    }
+    next = *record;
+    site_begin_relay(&next, failover->self);
+    return failover_write_result(
+        failover_write_record(failover, STATE_ON_PROMOTE, record, &next));
+}
+
+/* The relay's position was read before the other site answered, so it has no write of a later term. */
+static bool needs_copy(const struct driver_status *status,
+                       const struct position *theirs)
+{
+    if (!position_has_imports(&status->position, theirs))
+        return !position_is_importing(theirs);
+    return status->refused ||
+           position_compare(&status->position, theirs) == POSITION_DIVERGED;
+}
+
+/* A relay that cannot follow still serves reads, and its standbys. Only its report says what is wrong. */
+static enum failover_result follow(struct failover *failover,
+                                   const struct record *record,
+                                   const struct driver_status *status,
+                                   const struct site_report *other)
+{
+    const struct driver *driver = failover->driver;
+    bool follows = strcmp(status->source, SITE_NODE) == 0;
+    char *why = failover->relay_trouble;
+    struct record next = *record;
+    int rc = 0;
+
+    snprintf(why, SITE_WHY_BYTES, "%s", status->trouble);
+    failover->lag = (struct site_lag){-1, -1, -1};
+    if (driver->measure != NULL)
+        driver->measure(failover->driver_context, &other->position,
+                        &failover->lag);
+    if (!is_source(record, other)) {
+        explain_source(other, why);
+    } else if (!position_has_imports(&status->position, &other->position)) {
+        snprintf(why, SITE_WHY_BYTES,
+                 "data are being imported at " SITE_NODE
+                 ", and bypass its log");
+    } else if (!follows && !position_has(&other->position, &status->position)) {
+        snprintf(why, SITE_WHY_BYTES,
+                 "%s has writes that " SITE_NODE " has not reported yet",
+                 failover->self);
+    } else if (!follows || status->stopped) {
+        if (why[0] == '\0')
+            snprintf(why, SITE_WHY_BYTES, "connecting to " SITE_NODE);
+        rc = driver->follow(failover->driver_context, SITE_NODE);
+    }
+    if (rc != 0)
+        return failover_driver_result(failover, rc);
+    failover->state = HEALTH_PRIMARY;
+    failover->why[0] = '\0';
+    return decision_note(&next, &status->position)
+               ? failover_write_result(failover_write_record(
+                     failover, STATE_ON_UPDATE, record, &next))
+               : failover_copy_send(failover, record);
+}
+
+/* FAILOVER_DONE, unless the state is HEALTH_PRIMARY: read the record again. */
+static enum failover_result relay(struct failover *failover)
+{
+    struct provenance_data data;
+    struct driver_status status;
+    struct site_report other;
+    struct record record;
+    int rc;
+
+    note(failover, FAILOVER_SITE_ROUTINE);
+    rc = failover_monitor_server(failover, &status);
+    if (rc != 0)
+        return failover_driver_result(failover, rc);
+    if (call(failover, &record, &other) != 0)
+        return FAILOVER_UNKNOWN;
+    data = failover_data_of(&status);
+    if (status.writable ||
+        decision_is_surprised(&record, failover->self, &data))
+        return failover_demote(failover, false);
+    if (record.site.role != SITE_STANDBY || !leads(failover, &record))
+        return FAILOVER_DONE;
+    return is_source(&record, &other) && needs_copy(&status, &other.position)
+               ? copy(failover)
+               : follow(failover, &record, &status, &other);
+}
+
+/* --- taking over --- */
+
+/* Unlike failover_demote, this does not end the node's term. */
+static enum failover_result isolate(struct failover *failover,
+                                    struct driver_status *status)
+{
+    int rc = failover->driver->demote(failover->driver_context);
+
+    failover->writable = false;
+    if (rc == EINPROGRESS)
+        return waits(failover,
+                     "the server is still applying what it has received");
+    return failover_driver_result(
+        failover, rc != 0 ? rc : failover_monitor_server(failover, status));
+}
+
+/* Who has writes that the relay is to open with, and lacks; or NULL. After a change of the relay, a node
+ * here may have more. */
+static const char *find_more(const struct fitness_view *view,
+                             const struct position *own, struct position *until)
+{
+    const struct record *record = &view->record;
+    const char *source = NULL;
+
+    *until = record->site.until;
+    if (!site_is_forced(record))
+        return position_compare(own, until) == POSITION_BEHIND ? SITE_NODE
+                                                               : NULL;
+    *until = *own;
+    for (size_t i = 0; i < record->count; i++) {
+        const struct record_node *node = &record->nodes[i];
+
+        if (node->final && !node->diverged && node->copies == 0 &&
+            !view->policy->absent[i] &&
+            position_compare(until, &node->position) == POSITION_BEHIND) {
+            source = node->name;
+            *until = node->position;
+        }
+    }
+    return source;
+}
+
+/* Its first commit waits for the standbys that replicate. */
+static bool plan_term(const struct fitness_view *view,
+                      const struct position *own, struct record *next)
+{
+    const struct decision_policy *policy = view->policy;
+
+    *next = view->record;
+    if (!site_take(next, own, policy->absent))
+        return false;
+    for (size_t i = 0; i < next->count; i++)
+        next->acks += next->nodes[i].member &&
+                      health_replicates(&view->health[i], &view->record) &&
+                      members_is_awaited(policy, next->nodes[i].name);
+    if (policy->strict || next->acks > policy->acks)
+        next->acks = policy->acks;
+    return true;
+}
+
+/* FAILOVER_DONE: read the record again. */
+static enum failover_result take(struct failover *failover)
+{
+    struct driver_status status = {.writable = false};
+    struct provenance_data data;
+    enum failover_result result;
+    struct fitness_view view;
+    struct position until;
+    struct record next;
+    const char *source;
+
+    note(failover, FAILOVER_SITE_TAKES);
+    result = isolate(failover, &status);
+    if (result != FAILOVER_DONE)
+        return result;
+    if (failover_read_view(failover, &view) != 0)
+        return FAILOVER_UNKNOWN;
+    if (view.record.site.role != SITE_TAKING || !leads(failover, &view.record))
+        return FAILOVER_DONE;
+    data = failover_data_of(&status);
+    if (decision_is_surprised(&view.record, failover->self, &data))
+        return failover_demote(failover, false);
+    source = find_more(&view, &status.position, &until);
+    if (source != NULL &&
+        failover->driver->fetch(failover->driver_context, source, &until) ==
+            EINPROGRESS)
+        return waits(failover, "fetching the last writes");
+    if (source != NULL &&
+        (result = isolate(failover, &status)) != FAILOVER_DONE)
+        return result;
+    if (plan_term(&view, &status.position, &next))
+        return failover_write_result(failover_write_record(
+            failover, STATE_ON_PROMOTE, &view.record, &next));
+    site_explain(&view.record, failover->policy.resource, failover->why);
+    return FAILOVER_WAITS;
+}
+
+/* --- the primary --- */
+
+/* Unless the move was cancelled, or the primary replaced. Returns as a store does. */
+static int offer(struct failover *failover, const struct position *last)
+{
+    struct site_report other;
+    struct record old, record;
+    int rc;
+
+    do {
+        if (failover_read_record(failover, &old) != 0)
+            return 1;
+        if (old.site.role != SITE_CLOSING || !leads(failover, &old))
+            return 0;
+        record = old;
+        site_offer(&record, last);
+        rc = failover_write_record(failover, STATE_ON_UPDATE, &old, &record);
+    } while (rc == EAGAIN);
+    return rc != 0 ? rc : call(failover, &record, &other);
+}
+
+/* A move that could not be completed now is not begun. FAILOVER_DONE: read the record again. */
+static enum failover_result move(struct failover *failover)
+{
+    const struct driver *driver = failover->driver;
+    struct driver_status status = {.writable = false};
+    enum failover_result result;
+    struct site_report other;
+    struct record record, next;
+
+    if (driver->flush != NULL)
+        driver->flush(failover->driver_context);
+    if (call(failover, &record, &other) != 0)
+        return FAILOVER_UNKNOWN;
+    if (record.site.role != SITE_CLOSING)
+        return FAILOVER_DONE;
+    if (other.role != SITE_STANDBY || !other.sound) {
+        next = record;
+        site_order(&next, SITE_ORDER_CANCEL, NULL);
+        return failover_write_result(
+            failover_write_record(failover, STATE_ON_UPDATE, &record, &next));
+    }
+    note(failover, FAILOVER_SITE_MOVES);
+    if (driver->close_early != NULL &&
+        driver->close_early(failover->driver_context, &status.position))
+        offer(failover, &status.position);
+    result = isolate(failover, &status);
+    return result == FAILOVER_DONE
+               ? failover_write_result(offer(failover, &status.position))
+               : result;
+}
+
+/* FAILOVER_DONE: the role has changed. */
+static enum failover_result stay_closed(struct failover *failover,
+                                        enum site_role role)
+{
+    enum failover_result result = FAILOVER_DONE;
+    struct driver_status status;
+    struct site_report other;
+    struct record record;
+
+    if (failover->writable) {
+        note(failover, FAILOVER_SITE_CLOSES);
+        result = isolate(failover, &status);
+    }
+    if (result != FAILOVER_DONE)
+        return result;
+    if (call(failover, &record, &other) != 0)
+        return FAILOVER_UNKNOWN;
+    if (record.site.role != role)
+        return FAILOVER_DONE;
+    failover_copy_send(failover, &record);
+    site_explain(&record, failover->policy.resource, failover->why);
+    return FAILOVER_WAITS;
+}
+
+bool failover_site_admits(const struct failover *failover,
+                          const struct record *record)
+{
+    return site_may_open(record) &&
+           (record->site.role == SITE_NONE || failover->site == NULL ||
+            failover->informed || failover->writable);
+}
+
+static enum failover_result advance(struct failover *failover,
+                                    const struct record *record)
+{
+    struct record next = *record;
+
+    if (site_is_standby(record) &&
+        record_is_final(record, record_get(record, failover->self)))
+        return begin_relay(failover, record);
+    if (!leads(failover, record))
+        return failover->writable ? failover_demote(failover, false)
+                                  : waits(failover, "its term is ending");
+    switch (record->site.role) {
+    case SITE_STANDBY:
+        return relay(failover);
+    case SITE_TAKING:
+        return take(failover);
+    case SITE_CLOSING:
+        return move(failover);
+    case SITE_NONE:
+    case SITE_ACTIVE:
+        break;
+    default:
+        return stay_closed(failover, record->site.role);
+    }
+    if (!failover_site_admits(failover, record)) {
+        site_doubt(&next);
+        return failover_write_result(
+            failover_write_record(failover, STATE_ON_UPDATE, record, &next));
+    }
+    failover->state = HEALTH_PRIMARY;
+    return failover->writable ? FAILOVER_DONE
+                              : failover_open_server(failover, record);
+}
+
+enum failover_result failover_site_lead(struct failover *failover)
+{
+    enum { ROUNDS = 12 };
+    enum failover_result result;
+    struct record record;
+
+    for (int i = 0; i < ROUNDS; i++) {
+        failover->state = HEALTH_WAITING;
+        failover->why[0] = '\0';
+        if (failover_read_record(failover, &record) != 0)
+            return FAILOVER_UNKNOWN;
+        result = advance(failover, &record);
+        if (result != FAILOVER_DONE || failover->state == HEALTH_PRIMARY)
+            return result;
+    }
+    return waits(failover, "the record keeps changing");
+}

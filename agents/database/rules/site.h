@@ -1,0 +1,130 @@
+/* site: which of two sites may take writes.
+ *
+ * WHAT
+ *   Each site has a record of its own. They share nothing but reports, which may be late, lost or
+ *   repeated. These are pure functions from one record to the next, as in decision.h.
+ *
+ *      a move      ACTIVE -> CLOSING -> OFFERED ------------------------> STANDBY
+ *                                          | report                  ^ report
+ *                  STANDBY ----------------+-> TAKING -> ACTIVE -----'
+ *
+ *   Each offer has the next number, `move`. A standby site takes only an offer above its own
+ *   number. So it gives up an offer by storing that number, for which RECALLING waits.
+ *
+ *   A promotion without an offer begins a higher `epoch`. A site that hears of one is DEPOSED.
+ *
+ *   At a standby site, the record's primary is the relay: it is read-only, and follows SITE_NODE. A
+ *   member is a node whose data the relay continues. In all other roles the rules of decision.h
+ *   hold, but only an ACTIVE site makes its primary writable.
+ *
+ * STATES
+ *   enum site_role in record.h; docs/states.md has the transitions.
+ *
+ * INVARIANTS (tests/database/sites.c)
+ *   In one epoch, at most one site takes writes, and it has every write acknowledged in that epoch.
+ *   The two sites never use the same name for a term, or the same epoch for a promotion.
+ *
+ * NOT HERE
+ *   The steps of a node: flow/failover_site.c.
+ */
+#ifndef HOTWARM_AGENTS_DATABASE_RULES_SITE_H
+#define HOTWARM_AGENTS_DATABASE_RULES_SITE_H
+
+#include "agents/database/rules/record.h"
+
+/* In place of a node: the other site's primary. No node can have this name. */
+#define SITE_NODE "the other site"
+
+enum { SITE_WHY_BYTES = 512, SITE_REPORT_BYTES = 4096 };
+
+/* Of a relay. Each is -1 if it is not known. */
+struct site_lag {
+    int64_t bytes, ms;
+    int64_t commit_ms; /* since 1970: the newest commit that it has applied */
+};
+
+/* What a site says of itself. As text, it has a line "NAME VALUE" for each field. */
+struct site_report {
+    enum site_role role;
+    uint64_t side, epoch, move;
+    uint64_t term, name;          /* the record's, and its site_term_name */
+    char node[RECORD_NAME_BYTES]; /* the promoted one */
+    /* One that the primary has had in this term. Of an offer: it has every acknowledged write. */
+    struct position position;
+    bool sound; /* it takes writes, or follows the other site; else `why` */
+    char why[SITE_WHY_BYTES];
+    struct site_lag lag;
+    uint64_t
+        at_ms; /* since 1970: when it was stored, by the storing site's clock */
+};
+
+/* False: it is no report, and *report is an empty one. Unknown lines are skipped. */
+bool site_report_parse(const char *text, struct site_report *report);
+void site_report_print(const struct site_report *report,
+                       char text[SITE_REPORT_BYTES]);
+
+/* Brings a stored report up to date with the record, and drops what no longer holds. */
+void site_report_update(struct site_report *report,
+                        const struct record *record);
+
+/* STANDBY or TAKING. */
+bool site_is_standby(const struct record *record);
+
+/* TAKING, and without an offer. */
+bool site_is_forced(const struct record *record);
+
+/* NONE or ACTIVE. */
+bool site_may_open(const struct record *record);
+
+/* The number under which this term's primary writes. Without a second site, it is the term. */
+uint64_t site_term_name(const struct record *record);
+
+/* Why the primary is closed, and what to type; "" if the role is no reason. */
+void site_explain(const struct record *record, const char *resource,
+                  char why[SITE_WHY_BYTES]);
+
+/* --- the administrator --- */
+
+enum site_order {
+    SITE_ORDER_MOVE,
+    SITE_ORDER_CANCEL,
+    SITE_ORDER_PROMOTE,
+    SITE_ORDER_OPEN,
+    SITE_ORDER_FOLLOW
+};
+
+enum site_answer {
+    SITE_DONE = 0, /* *record has changed */
+    SITE_ALREADY,  /* it is under way, or complete */
+    SITE_REFUSED   /* not in this role */
+};
+
+/* `until` is for SITE_ORDER_PROMOTE, and may be NULL: a standby site does not open with less. */
+enum site_answer site_order(struct record *record, enum site_order order,
+                            const struct position *until);
+
+/* --- the agents --- */
+
+/* Makes a record without a term that of a new standby site. */
+void site_found(struct record *record);
+
+/* `fresh`: the report answers a question that was sent after the record was read. A record without a
+ * site gets format 2 by this, so all nodes must be able to read that. True: *record has changed. */
+bool site_hear(struct record *record, const struct site_report *other,
+               bool fresh);
+
+/* Of an ACTIVE site that has been down. */
+void site_doubt(struct record *record);
+
+/* Of a CLOSING site whose primary has closed at `position`. */
+void site_offer(struct record *record, const struct position *position);
+
+/* Begins a term with the relay `self`, which has reported its position. */
+void site_begin_relay(struct record *record, const char *self);
+
+/* Of a TAKING site, whose relay is isolated at `position`: begins the term in which it is the primary.
+ * Members stay, unless they are `gone`. False: it lacks writes, and *record is as before. */
+bool site_take(struct record *record, const struct position *position,
+               const bool gone[RECORD_NODES]);
+
+#endif

@@ -1,0 +1,531 @@
+/* sites: a model of two sites, around the agents' own rules and flow.
+ *
+ *   sites [--seeds COUNT] [--first SEED] [--stop] [--trace]
+ *
+ * Each call of the flow is a place where servers, other agents and the administrator go on, and
+ * where the action may be killed. Reports are lost, late and repeated. A run pairs the sites, moves
+ * twice, and then has rounds of faults, after each of which all must become well.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "agents/database/rules/override.h"
+#include "tests/database/site_servers.h"
+
+enum { DEPTH = 3, LATE = 8, ROUNDS = 3, FAULT_STEPS = 250, WELL_STEPS = 6000 };
+
+static struct {
+    uint64_t random, now_ms;
+    unsigned depth;
+    char late[2][LATE][SITE_REPORT_BYTES]; /* on their way to that site */
+} model;
+static bool traces;
+
+#define SAY(...) (traces ? (void)printf(__VA_ARGS__) : (void)0)
+
+unsigned model_chance(unsigned below)
+{
+    model.random = model.random * 6364136223846793005U + 1442695040888963407U;
+    return (unsigned)(model.random >> 33) % below;
+}
+
+static bool is_unlucky(unsigned one_in)
+{
+    return world.faults && model_chance(one_in) == 0;
+}
+
+void model_breaks(const char *law)
+{
+    SAY("BROKEN: %s\n", law);
+    if (world.broken == NULL)
+        world.broken = law;
+}
+
+static void step(void);
+
+bool model_others(struct site_node *node)
+{
+    if (model.depth < DEPTH && model_chance(12) == 0) {
+        model.depth++;
+        for (unsigned i = model_chance(8); i > 0; i--)
+            step();
+        model.depth--;
+    }
+    node->killed = node->killed || (node->busy && is_unlucky(150));
+    return node->runs && !node->killed;
+}
+
+/* --- the replica groups --- */
+
+static int read_record(void *context, struct record *record)
+{
+    struct site_node *node = context;
+
+    if (!model_others(node))
+        return 1;
+    *record = node->site->record;
+    return 0;
+}
+
+static void store(struct site *site, const struct record *record)
+{
+    static char text[RECORD_TEXT_BYTES];
+
+    record_print(record, text);
+    SAY("%c: %s", site->name, text);
+    if (record_parse(text, &site->record) != 0)
+        model_breaks("a record cannot be read back");
+    for (unsigned i = 0; i < site->count; i++) {
+        if (site->nodes[i].older && record->site.role != SITE_NONE)
+            model_breaks("the new format begins beside an older agent");
+    }
+    if (record->site.role != SITE_NONE && strncmp(text, "format 1", 8) == 0)
+        model_breaks("an older agent may open a standby site");
+}
+
+static int write_record(void *context, const struct record *old,
+                        const struct record *record)
+{
+    static char texts[2][RECORD_TEXT_BYTES];
+    struct site_node *node = context;
+
+    if (!model_others(node))
+        return 1;
+    record_print(old, texts[0]);
+    record_print(&node->site->record, texts[1]);
+    if (strcmp(texts[0], texts[1]) != 0)
+        return EAGAIN;
+    store(node->site, record);
+    return 0;
+}
+
+static int read_health(void *context, const struct record *record,
+                       struct health health[RECORD_NODES])
+{
+    const struct site_node *node = context;
+
+    for (size_t i = 0; i < record->count; i++)
+        health[i] = node->site->nodes[record->nodes[i].name[1] - '1'].health;
+    return 0;
+}
+
+static int write_health(void *context, const char *name,
+                        const struct health *health)
+{
+    struct site_node *node = context;
+
+    (void)name;
+    node->health = *health;
+    return 0;
+}
+
+static void load(void *context, struct site_report *own)
+{
+    site_report_parse(((struct site_node *)context)->site->report, own);
+}
+
+static void save(void *context, const struct site_report *own)
+{
+    site_report_print(own, ((struct site_node *)context)->site->report);
+}
+
+/* --- the agents --- */
+
+static bool is_online(void *context, const char *name)
+{
+    return site_servers_find(context, name) != NULL;
+}
+
+static bool falters(void *context, const char *name)
+{
+    return !is_online(context, name);
+}
+
+static enum failover_port try_port(void *context, const char *name)
+{
+    return is_online(context, name) ? FAILOVER_PORT_OPEN : FAILOVER_PORT_CLOSED;
+}
+
+static void note(void *context, enum failover_site_event event)
+{
+    struct site_node *node = context;
+
+    node->informed = node->informed || event == FAILOVER_SITE_INFORMED;
+}
+
+static void ask(void *context, const struct site_report *own,
+                struct site_report *other);
+
+static struct failover agent_of(struct site_node *node)
+{
+    static const struct record_store group = {read_record, write_record,
+                                              read_health, write_health};
+    static const struct failover_site link = {ask, load, save, note};
+
+    return (struct failover){
+        .self = node->name,
+        .policy = {.resource = "db", .acks = 1, .expected = node->site->count},
+        .driver = &site_servers_driver,
+        .driver_context = node,
+        .store = &group,
+        .store_context = node,
+        .is_online = is_online,
+        .try_port = try_port,
+        .falters = falters,
+        .online_context = node,
+        .now_ms = model.now_ms,
+        .site = &link,
+        .founds = node->site != world.sites,
+        .format = node->older ? 0 : RECORD_FORMAT,
+        .informed = node->informed};
+}
+
+static void end_server(struct site_node *node, bool with_power)
+{
+    SAY("%c%s ends%s\n", node->site->name, node->name,
+        with_power ? " with its power" : "");
+    site_servers_isolate(node);
+    node->runs = node->promoted = node->offers = false;
+    node->informed = node->informed && !with_power;
+}
+
+enum job { START, NOTIFY, PROMOTE, DEMOTE, MONITOR };
+
+static void run(struct site_node *node, enum job job)
+{
+    static const char *const names[] = {"start", "notify", "promote", "demote",
+                                        "monitor"};
+    struct failover failover = agent_of(node);
+    struct fitness_verdict verdict;
+    enum failover_result result;
+
+    if (node->busy || !node->runs)
+        return;
+    node->busy = true;
+    if (job == MONITOR)
+        result = node->promoted ? failover_monitor_primary(&failover)
+                                : failover_monitor_standby(&failover);
+    else
+        result = job == PROMOTE ? failover_confirm(&failover, false)
+                                : failover_demote(&failover, job == NOTIFY);
+    if (failover_publish(&failover, node->promoted && job != DEMOTE,
+                         &verdict) == FAILOVER_DONE)
+        node->offers = !verdict.withholds;
+    if (failover.writable && model_chance(2) == 0)
+        failover_site_call(&failover);
+    SAY("%c%s %s%s: %d, %zu writes from '%s' %s %s\n", node->site->name,
+        node->name, names[job], node->promoted ? "*" : "", result, node->len,
+        node->source, failover.why, failover.relay_trouble);
+    if (node->killed ? job != MONITOR : result == FAILOVER_REPLACED)
+        end_server(node, false);
+    node->promoted = node->promoted && job != DEMOTE;
+    node->busy = node->killed = false;
+}
+
+static void ask(void *context, const struct site_report *own,
+                struct site_report *other)
+{
+    struct site_node *far = site_servers_find(context, SITE_NODE);
+    struct site_report answer;
+    struct failover failover;
+
+    if (far == NULL || is_unlucky(10))
+        return;
+    site_report_print(own,
+                      model.late[far->site - world.sites][model_chance(LATE)]);
+    failover = agent_of(far);
+    if (is_unlucky(10) || !failover_site_hear(&failover, own))
+        return;
+    if (far->site->record.site.role == SITE_TAKING && !is_unlucky(2))
+        run(far, MONITOR);
+    if (failover_site_report(&failover, &answer) && !is_unlucky(10))
+        *other = answer;
+}
+
+static struct site_node *promoted(struct site *site)
+{
+    for (unsigned i = 0; i < site->count; i++) {
+        if (site->nodes[i].promoted)
+            return &site->nodes[i];
+    }
+    return NULL;
+}
+
+static void run_pacemaker(struct site_node *node)
+{
+    struct site *site = node->site;
+
+    if (node->busy || site->off)
+        return;
+    if (!node->runs && model.depth == 0 && model_chance(3) == 0) {
+        node->runs = true;
+        node->health = (struct health){.withdrawn = true};
+        run(node, START);
+    } else if (node->offers && promoted(site) == NULL) {
+        for (unsigned i = 0; i < site->count && promoted(site) == NULL; i++)
+            run(&site->nodes[i], NOTIFY);
+        if (!node->runs || promoted(site) != NULL)
+            return;
+        node->promoted = true;
+        run(node, PROMOTE);
+    } else {
+        run(node, node->promoted && (!node->offers || is_unlucky(40))
+                      ? DEMOTE
+                      : MONITOR);
+    }
+}
+
+/* --- the administrator, and faults --- */
+
+static bool order(struct site *site, enum site_order what,
+                  const struct position *until)
+{
+    struct record record = site->record;
+
+    if (site->off || site_order(&record, what, until) != SITE_DONE)
+        return false;
+    SAY("%c: order %d\n", site->name, what);
+    store(site, &record);
+    return true;
+}
+
+static void turn_off(struct site *site)
+{
+    site->off = true;
+    for (unsigned i = 0; i < site->count; i++)
+        end_server(&site->nodes[i], true);
+}
+
+/* Clients may count on what the tool has shown. */
+static bool force(struct site *site)
+{
+    struct site_report own;
+
+    if (!site_report_parse(site->report, &own) || own.position.count == 0 ||
+        !order(site, SITE_ORDER_PROMOTE, &own.position))
+        return false;
+    world.told = 0;
+    for (unsigned i = 0; i < site->count && site_is_standby(&site->record);
+         i++) {
+        const struct site_node *node = &site->nodes[i];
+        size_t len = own.position.parts[0].last;
+
+        if (node->len >= len &&
+            node->log[len - 1].author ==
+                strtoul(own.position.parts[0].author, NULL, 10)) {
+            world.told = len;
+            world.told_id = node->log[len - 1].id;
+        }
+    }
+    return true;
+}
+
+static void give_up_other(struct site *site)
+{
+    struct site *other = site_servers_other(site);
+
+    if (site->given_up || other->given_up || model.depth > 0 || !force(site))
+        return;
+    other->given_up = true;
+    world.cut = world.split = model_chance(3) == 0;
+    if (!world.split)
+        turn_off(other);
+    memset(model.late, 0, sizeof model.late);
+}
+
+static void disturb(struct site_node *node)
+{
+    struct site *site = node->site;
+    struct failover failover = agent_of(node);
+    unsigned what = model_chance(32);
+    struct site_report late;
+
+    if (what < 5)
+        end_server(node, what < 3);
+    else if (what < 6)
+        turn_off(site);
+    else if (what < 10)
+        site->off = false;
+    else if (what < 13)
+        world.cut = what == 10;
+    else if (what < 14)
+        node->oldest = node->len / 2;
+    else if (what < 15)
+        give_up_other(site);
+    else if (what < 21)
+        order(site, SITE_ORDER_MOVE, NULL);
+    else if (what < 25)
+        order(site, SITE_ORDER_CANCEL, NULL);
+    else if (what < 27)
+        order(site, site->given_up ? SITE_ORDER_FOLLOW : SITE_ORDER_OPEN, NULL);
+    else if (site_report_parse(
+                 model.late[site - world.sites][model_chance(LATE)], &late))
+        failover_site_hear(&failover, &late);
+}
+
+static void step(void)
+{
+    struct site *site = &world.sites[model_chance(2)];
+    struct site_node *node = &site->nodes[model_chance(site->count)];
+    const struct site_node *relay = promoted(site);
+
+    model.now_ms += 200;
+    if (relay != NULL && strcmp(relay->source, SITE_NODE) == 0 &&
+        site->record.site.epoch ==
+            site_servers_other(site)->record.site.epoch &&
+        site->given_up)
+        site->given_up = world.split = false;
+    if (is_unlucky(6))
+        disturb(node);
+    else if (model_chance(2) == 0)
+        site_servers_work(node);
+    else
+        run_pacemaker(node);
+}
+
+/* --- a run --- */
+
+static bool is_well(const struct site *site, enum site_role role)
+{
+    struct site_report own;
+
+    for (unsigned i = 0; i < site->count; i++) {
+        const struct site_node *node = &site->nodes[i];
+
+        if (!node->runs || !site_servers_has_told(node) ||
+            !(node->promoted ? node->open == (role != SITE_STANDBY)
+                             : health_replicates(&node->health, &site->record)))
+            return false;
+    }
+    return site->record.site.role == role && !site->record.ending &&
+           (role == SITE_NONE || (site_report_parse(site->report, &own) &&
+                                  own.sound && own.role == role));
+}
+
+/* What the status tells the administrator to type. */
+static void repair(struct site *site)
+{
+    struct record record = site->record;
+
+    if (site_is_forced(&record) && promoted(site) != NULL &&
+        override_adopt(&record, promoted(site)->name, false) == OVERRIDE_DONE)
+        store(site, &record);
+    if (site_is_forced(&record))
+        force(site);
+    order(site, SITE_ORDER_CANCEL, NULL);
+}
+
+/* Returns the active site. */
+static struct site *become_well(void)
+{
+    unsigned before = world.last_id;
+
+    world.faults = world.cut = world.sites[0].off = world.sites[1].off = false;
+    for (int i = 1; i < WELL_STEPS && world.broken == NULL; i++) {
+        struct site *site = &world.sites[i % 2];
+
+        step();
+        order(site, SITE_ORDER_FOLLOW, NULL);
+        if (i % 499 == 0)
+            repair(site);
+        if (world.told_id > before && is_well(site, SITE_ACTIVE) &&
+            is_well(site_servers_other(site), SITE_STANDBY))
+            return site;
+    }
+    model_breaks("the sites do not become well");
+    return world.sites;
+}
+
+/* One node of the first site is upgraded late, and one of the second has another database. */
+static void pair(void)
+{
+    struct site_node *older = &world.sites[0].nodes[0],
+                     *used = &world.sites[1].nodes[0];
+    struct record record;
+
+    older->older = true;
+    used->precious = model_chance(4) == 0;
+    used->len = used->precious;
+    for (int i = 0; i < 150 || (used->precious && (i < 300 || !used->runs));
+         i++) {
+        older->older = i < 100;
+        step();
+    }
+    record = used->site->record;
+    if (used->precious && override_reinit(&record, used->name) == OVERRIDE_DONE)
+        store(used->site, &record);
+    used->precious = false;
+}
+
+static void run_seed(uint64_t seed)
+{
+    struct site *active;
+
+    memset(&world, 0, sizeof world);
+    memset(&model, 0, sizeof model);
+    model.random = seed * 0x9E3779B97F4A7C15U;
+    for (unsigned s = 0; s < 2; s++) {
+        struct site *site = &world.sites[s];
+
+        site->name = (char)('A' + s);
+        site->count = 1 + model_chance(NODES);
+        for (unsigned i = 0; i < NODES; i++) {
+            site->nodes[i].site = site;
+            snprintf(site->nodes[i].name, sizeof site->nodes[i].name, "n%u",
+                     i + 1);
+        }
+    }
+    pair();
+    active = become_well();
+    world.calm = true;
+    world.copies = 0;
+    for (int i = 0; i < 2; i++) {
+        order(active, SITE_ORDER_MOVE, NULL);
+        active = site_servers_other(active);
+        if (become_well() != active || world.copies > 0)
+            model_breaks("a move fails, or needs a copy");
+    }
+    world.calm = false;
+    for (int round = 0; round < ROUNDS && world.broken == NULL; round++) {
+        world.faults = true;
+        for (int i = 0; i < FAULT_STEPS; i++)
+            step();
+        become_well();
+    }
+}
+
+int main(int argc, char **argv)
+{
+    uint64_t first = 1, seeds = 300, failed = 0;
+    bool stops = false;
+
+    for (int i = 1; i < argc; i++) {
+        if (strcmp(argv[i], "--seeds") == 0 && i + 1 < argc)
+            seeds = strtoull(argv[++i], NULL, 10);
+        else if (strcmp(argv[i], "--first") == 0 && i + 1 < argc)
+            first = strtoull(argv[++i], NULL, 10);
+        else if (strcmp(argv[i], "--stop") == 0)
+            stops = true;
+        else if (strcmp(argv[i], "--trace") == 0)
+            traces = true;
+        else
+            seeds = 0;
+    }
+    if (seeds == 0) {
+        fputs(
+            "usage: sites [--seeds COUNT] [--first SEED] [--stop] [--trace]\n",
+            stderr);
+        return 2;
+    }
+    for (uint64_t seed = first; seed < first + seeds && !(stops && failed > 0);
+         seed++) {
+        run_seed(seed);
+        if (world.broken != NULL)
+            printf("seed %" PRIu64 ": %s\n", seed, world.broken);
+        failed += world.broken != NULL;
+    }
+    printf("sites: %" PRIu64 " seeds, %" PRIu64 " failed\n", seeds, failed);
+    return failed > 0;
+}
