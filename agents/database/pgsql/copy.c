@@ -18,6 +18,7 @@
 #include "agents/database/pgsql/rewind.h"
 #include "agents/database/pgsql/script.h"
 #include "agents/database/report/copy_attempts.h"
+#include "agents/database/report/details.h"
 #include "agents/database/support/copy_job.h"
 #include "agents/database/support/old_data.h"
 
@@ -35,6 +36,7 @@ struct backup {
     const struct driver_status *old;
     struct pgsql_position_text
         end; /* of the old data; timeline 0: they must stay */
+    bool remote;
 };
 
 static bool is_running(void *context)
@@ -70,8 +72,10 @@ static int start(void *context)
     argv_add(&argv, "command=%s", ocf_text(ocf, PGSQL_COPY_COMMAND));
     argv_add(&argv, "restore=%s", ocf_text(ocf, PGSQL_RESTORE));
     if (pgsql_paths_has(paths, PGSQL_FILE("rewinds")))
-        ocf_log(ocf, LOG_NOTICE, "rewinding the old primary from %s",
-                backup->end.lsn);
+        ocf_log(ocf, LOG_NOTICE, "rewinding the %s from %s",
+                backup->remote ? "data" : "old primary", backup->end.lsn);
+    if (backup->remote && pgsql_paths_has(paths, PGSQL_FILE("rewinds")))
+        pgsql_rewind_disguise(paths, backup->old->position.parts[0].last);
     code = pgsql_script_run(paths, (const char *const *)argv.words);
     argv_free(&argv);
     return code;
@@ -189,11 +193,12 @@ static bool plan_rewind(const struct backup *backup, bool begins)
 
 int pgsql_copy_receive(const struct database *database,
                        const struct pgsql_paths *paths, const char *source,
-                       const struct driver_status *old, bool rewinds)
+                       const struct driver_status *old, bool rewinds,
+                       bool remote)
 {
     char path[PGSQL_PATHS_BYTES + sizeof DIRECTORY];
     char progress[DRIVER_TROUBLE_BYTES];
-    struct backup backup = {paths, source, old, {"0", "0/0"}};
+    struct backup backup = {paths, source, old, {"0", "0/0"}, remote};
     struct copy_job job = {.dir = paths->dir,
                            .wait_ms = WAIT_MS,
                            .context = &backup,
@@ -260,6 +265,35 @@ void pgsql_copy_drop(const struct pgsql_paths *paths)
     if (pgsql_paths_has(paths, DIRECTORY "/log") ||
         pgsql_paths_has(paths, PGSQL_FILE("rewinds")))
         PGSQL_SCRIPT(paths, "drop", paths->data);
+}
+
+void pgsql_copy_describe_kept(const struct pgsql_paths *paths,
+                              struct details *details)
+{
+    char name[OLD_DATA_NAME_BYTES], path[PGSQL_PATHS_BYTES + sizeof name],
+        text[PATH_BYTES];
+    char command[3 * sizeof path], timeline[11], from[18], to[18];
+    struct smallfile_dir kept = {path, paths->dir.uid, paths->dir.gid};
+
+    if (!old_data_find(&paths->dir, KEPT, 0, name))
+        return;
+    snprintf(path, sizeof path, "%s/%s", paths->data, name);
+    details_add(details, "kept_path", path);
+    smallfile_read_line(&kept, "transactions", text, sizeof text);
+    details_add(details, "kept_transactions", text);
+    smallfile_read_line(&kept, "diverged", text, sizeof text);
+    if (sscanf(text, "timeline %10[0-9] from %17[0-9A-F/] to %17[0-9A-F/]",
+               timeline, from, to) == 3)
+        snprintf(command, sizeof command,
+                 "%s/pg_waldump -p '%s' -t %s -s %s -e %s", paths->bin, path,
+                 timeline, from, to);
+    else if (smallfile_exists(&kept, "PG_VERSION"))
+        snprintf(command, sizeof command,
+                 "runuser -u %s -- %s/pg_ctl start -D '%s'",
+                 ocf_text(paths->ocf, PGSQL_PGDBA), paths->bin, path);
+    else
+        return;
+    details_add(details, "kept_command", command);
 }
 
 void pgsql_copy_shrink_kept(const struct pgsql_paths *paths)

@@ -4,7 +4,7 @@
  *   hotwarm-postgresql gets the new data while the server runs on the old ones, from the
  *   first of these that applies:
  *
- *      pg_rewind       for an old primary: rewind.h
+ *      pg_rewind       for an old primary, and at a standby site: rewind.h
  *      initdb          with copy_in_place, if there is no room for a copy. The node then
  *                      reports that it is empty, and is copied like a new one
  *      copy_command    the backup is replayed up to the primary's position, which proves
@@ -37,11 +37,17 @@
 #include "agents/database/pgsql/paths.h"
 
 /* `source` is a connection string. `old` is the status of the data to replace, or NULL if
- * it is unknown. `rewinds` needs `old`. Returns as copy_job_advance; after 0 the server is
+ * it is unknown. `rewinds` needs `old`. `remote`: this is a standby site.
+ * Returns as copy_job_advance; after 0 the server is
  * stopped. Start it, and call again until the file `fresh` exists (paths.h). */
 int pgsql_copy_receive(const struct database *database,
                        const struct pgsql_paths *paths, const char *source,
-                       const struct driver_status *old, bool rewinds);
+                       const struct driver_status *old, bool rewinds,
+                       bool remote);
+
+/* Adds where the newest kept data are, and how to read them. */
+void pgsql_copy_describe_kept(const struct pgsql_paths *paths,
+                              struct details *details);
 
 /* Gives lost+found to the server's user: a copy fails at a directory that it cannot read. */
 void pgsql_copy_allow(const struct pgsql_paths *paths);

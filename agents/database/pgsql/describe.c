@@ -5,6 +5,7 @@
 #include "agents/common/argv.h"
 #include "agents/common/launch.h"
 #include "agents/common/paths.h"
+#include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/full_disk.h"
 #include "agents/database/pgsql/hba.h"
 #include "agents/database/pgsql/session.h"
@@ -241,6 +242,8 @@ void pgsql_describe(void *context, struct details *details)
 
     if (session->found && pgsql_full_disk_describe(&session->paths, full))
         details_add(details, "full_disk", full);
+    if (session->found && session->site != SITE_NONE)
+        pgsql_copy_describe_kept(&session->paths, details);
     if (conn == NULL)
         return;
     /* statement_timeout does not end a wait for a disk. */

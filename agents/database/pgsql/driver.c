@@ -23,6 +23,7 @@
 #include "agents/database/pgsql/script.h"
 #include "agents/database/pgsql/session.h"
 #include "agents/database/pgsql/shutdown.h"
+#include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/slot_copies.h"
 #include "agents/database/pgsql/slots.h"
 #include "agents/database/pgsql/standby_settings.h"
@@ -251,7 +252,10 @@ static int set_source(struct pgsql_session *session, const char *node)
 
     if (!pgsql_slots_mark_stale(session))
         return 1;
-    pgsql_start_mark_standby(&session->paths);
+    /* The other site may have left this WAL aside. */
+    pgsql_start_mark_standby(&session->paths,
+                             session->site != SITE_UNSURE &&
+                                 session->site != SITE_DEPOSED);
     pgsql_session_conninfo(session, node, session->database->self, conninfo);
     if (session->unready)
         return pgsql_unready_follow(&session->paths, conninfo) != OCF_SUCCESS;
@@ -458,18 +462,23 @@ static int take_copy(struct pgsql_session *session, const char *node)
     struct driver_status old = {.writable = false};
     bool known = pgsql_session_require_conn(session) == 0 &&
                  pgsql_status_read(session, &old) == 0;
-    /* Only an old primary: see driver.h. */
+    /* Only an old primary, or a node of a standby site: see rewind.h. */
+    bool remote = pgsql_site_is_standby(session);
     bool rewinds = session->may_rewind && known &&
                    pgsql_installation_is_tested(&session->paths) &&
-                   pgsql_start_was_primary(&session->paths) &&
+                   (remote || pgsql_start_was_primary(&session->paths)) &&
                    pgsql_position_is_promotion(&old.position, 0);
     int rc;
 
     session->may_rewind = false;
+    /* pg_rewind needs a primary. */
+    if (remote &&
+        (rewinds || pgsql_paths_has(&session->paths, PGSQL_FILE("rewinds"))))
+        node = SITE_NODE;
     pgsql_session_conninfo(session, node, "hotwarm copy",
                            conninfo + strlen(conninfo));
     rc = pgsql_copy_receive(session->database, &session->paths, conninfo,
-                            known ? &old : NULL, rewinds);
+                            known ? &old : NULL, rewinds, remote);
     return rc == 0 ? pgsql_session_restart(session) : rc;
 }
 
@@ -592,7 +601,7 @@ static void await_standby(struct pgsql_session *session)
            PGSQL_CONN_HOLDS(
                session->conn,
                "SELECT current_setting('synchronous_standby_names') <> '' AND "
-               "count(*) = 0 FROM pg_stat_get_wal_senders() "
+               "count(*) = 0 FROM " PGSQL_SITE_LOCAL_SENDERS " "
                "WHERE state = 'streaming' AND flush_lsn >= sent_lsn AND "
                "flush_lsn > pg_last_wal_replay_lsn()"))
         poll(NULL, 0, STANDBY_PAUSE_MS);
@@ -663,6 +672,9 @@ const struct driver pgsql_driver = {.monitor = pgsql_upkeep_and_report,
                                     .has_applied = pgsql_backlog_has_applied,
                                     .flush = pgsql_shutdown_flush,
                                     .drain = pgsql_shutdown_drain,
+                                    .close_early = pgsql_shutdown_close_early,
+                                    .note_site = pgsql_site_note,
+                                    .measure = pgsql_site_measure,
                                     .follow = follow,
                                     .follow_successor = follow_successor,
                                     .fetch = fetch,

@@ -34,6 +34,7 @@ driver_sources += \
 	agents/database/pgsql/shutdown.c agents/database/pgsql/shutdown.h \
 	agents/database/pgsql/slot_copies.c agents/database/pgsql/slot_copies.h \
 	agents/database/pgsql/slot_list.c agents/database/pgsql/slot_list.h \
+	agents/database/pgsql/site.c agents/database/pgsql/site.h \
 	agents/database/pgsql/slots.c agents/database/pgsql/slots.h \
 	agents/database/pgsql/standby_settings.c agents/database/pgsql/standby_settings.h \
 	agents/database/pgsql/start.c agents/database/pgsql/start.h \

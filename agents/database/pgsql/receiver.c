@@ -8,6 +8,7 @@
 
 #include "agents/database/pgsql/libpq.h"
 #include "agents/database/pgsql/position.h"
+#include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/standby_settings.h"
 #include "agents/database/pgsql/wal.h"
 #include "agents/database/support/route.h"
@@ -90,6 +91,9 @@ bool pgsql_receiver_is_refused(const struct pgsql_session *session,
         return origin == PGSQL_RECEIVER_OTHER;
     assert(position->count > 0);
     sscanf(position->parts[0].author, "%*[^-]-%x", &timeline);
+    /* A relay is always in recovery. */
+    if (pgsql_site_is_standby(session) && !pgsql_site_is_node(source))
+        of_primary = false;
     standby =
         of_primary ? pgsql_libpq_value(conn, "SHOW in_hot_standby") : NULL;
     early = standby != NULL && strcmp(standby, "on") == 0;

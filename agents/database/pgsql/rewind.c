@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "agents/common/argv.h"
@@ -201,4 +202,67 @@ int pgsql_rewind_finish(const struct pgsql_paths *paths)
     return OCF_FAIL(paths->ocf, OCF_ERR_GENERIC,
                     "cannot finish the rewind of %s/%s: %s", paths->data,
                     patcher.failed, strerror(rc));
+}
+
+/* --- a standby site --- */
+
+/* Offsets in pg_control, from PostgreSQL 13 to 18, where 64-bit numbers are aligned as such. */
+enum {
+    CHECKPOINT_TIMELINE = 48,
+    RECOVERY_LSN = 136,
+    RECOVERY_TIMELINE = 144,
+    CONTROL_BYTES = 512
+};
+
+static uint32_t crc32c(const unsigned char *bytes, size_t len)
+{
+    uint32_t crc = UINT32_MAX;
+
+    for (size_t i = 0; i < len; i++) {
+        crc ^= bytes[i];
+        for (int bit = 0; bit < 8; bit++)
+            crc = crc >> 1 ^ (crc & 1) * 0x82F63B78U;
+    }
+    return ~crc;
+}
+
+/* The checksum's place depends on the version. */
+static bool disguise(unsigned char control[CONTROL_BYTES], uint64_t lsn)
+{
+    const uint32_t timeline = 0x7FFFFFFF; /* as in hotwarm-postgresql-rewind */
+
+    for (size_t end = RECOVERY_TIMELINE; end < CONTROL_BYTES;
+         end += sizeof timeline) {
+        uint32_t crc = crc32c(control, end);
+
+        if (memcmp(control + end, &crc, sizeof crc) != 0)
+            continue;
+        memcpy(control + CHECKPOINT_TIMELINE, &timeline, sizeof timeline);
+        memcpy(control + RECOVERY_LSN, &lsn, sizeof lsn);
+        memcpy(control + RECOVERY_TIMELINE, &timeline, sizeof timeline);
+        crc = crc32c(control, end);
+        memcpy(control + end, &crc, sizeof crc);
+        return sizeof(struct pgsql_control) == CHECKPOINT_TIMELINE;
+    }
+    return false;
+}
+
+void pgsql_rewind_disguise(const struct pgsql_paths *paths, uint64_t lsn)
+{
+    char path[PGSQL_PATHS_BYTES + 32];
+    unsigned char control[CONTROL_BYTES];
+    struct as_user user;
+    int fd = -1;
+
+    snprintf(path, sizeof path, "%s/" PGSQL_FILE("control"), paths->data);
+    if (as_user_begin(&user, paths->dir.uid, paths->dir.gid) == 0)
+        fd = open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC);
+    as_user_end(&user);
+    if (fd < 0 || pread(fd, control, sizeof control, 0) != CONTROL_BYTES ||
+        !disguise(control, lsn) ||
+        pwrite(fd, control, sizeof control, 0) != CONTROL_BYTES)
+        ocf_log(paths->ocf, LOG_WARNING, "cannot prepare %s for pg_rewind",
+                path);
+    if (fd >= 0)
+        close(fd);
 }

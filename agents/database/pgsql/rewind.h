@@ -14,6 +14,13 @@
  *                       the parts are written into the stopped server's files, which
  *                       then replace the sparse ones as hard links
  *
+ * A STANDBY SITE
+ *   Two sites that were apart may each have begun a timeline with the same number, which pg_rewind
+ *   takes for one. So it is shown a timeline that no server has, and that begins at the real fork.
+ *
+ *   A standby sets hint bits without WAL, so pg_rewind does not see them. They are harmless unless a
+ *   transaction from before the last common checkpoint has ended after the fork. Then it is copied.
+ *
  * INVARIANTS (tests/ocf/run-pgsql-rejoin, tests/cluster/outages)
  *   At any moment, the node has either its old data or all that it needs to finish.
  *   Data that are partly patched have no pg_control, so no server starts on them.
@@ -26,5 +33,9 @@
 /* Patches the stopped server's data, if a rewind has been committed, also after an interruption.
  * Returns an enum ocf_exit, with a reason. */
 int pgsql_rewind_finish(const struct pgsql_paths *paths);
+
+/* Puts the job's pg_control on that timeline, with data that end at `lsn`. If that fails, the job rewinds
+ * only what it can without. */
+void pgsql_rewind_disguise(const struct pgsql_paths *paths, uint64_t lsn);
 
 #endif

@@ -17,6 +17,7 @@
 #include "agents/common/as_user.h"
 #include "agents/database/pgsql/account.h"
 #include "agents/database/pgsql/param.h"
+#include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/start.h"
 #include "agents/database/pgsql/unready.h"
 #include "agents/database/support/startup.h"
@@ -237,10 +238,16 @@ static size_t find_senders(struct pgsql_session *session, int senders[SENDERS])
 int pgsql_session_shut_down(struct pgsql_session *session)
 {
     int senders[SENDERS], code;
-    size_t count = find_senders(session, senders);
+    size_t count;
     uint64_t until_ms = ocf_now_ms() + SENDERS_MS;
     pid_t child;
 
+    if (session->conn != NULL && session->site != SITE_CLOSING)
+        pgsql_conn_query(
+            session->conn,
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_get_activity(NULL) "
+            "WHERE application_name = '" PGSQL_SITE_NAME "'");
+    count = find_senders(session, senders);
     pgsql_session_disconnect(session);
     child = count > 0 ? fork() : -1;
     if (child == 0 && as_user_become(session->paths.dir.uid) != 0)
@@ -322,7 +329,13 @@ void pgsql_session_append_options(const struct pgsql_session *session,
     bool numeric =
         strchr(address, ':') != NULL || inet_pton(AF_INET, address, &ipv4) == 1;
 
-    if (host == NULL)
+    /* The link encrypts. Its replies may queue behind much WAL. */
+    if (pgsql_site_is_node(node))
+        snprintf(
+            text + len, room,
+            "sslmode=disable gssencmode=disable "
+            "options='-cwal_sender_timeout=60s -csynchronous_commit=local'");
+    else if (host == NULL)
         snprintf(text + len, room, "%s", options);
     else
         snprintf(text + len, room, "hostaddr='%s' %.*shost=%s%s",
@@ -352,6 +365,8 @@ void pgsql_session_conninfo(const struct pgsql_session *session,
         streams ? "-cwal_sender_timeout=5s"
                 : "'-cwal_sender_timeout=5s -csynchronous_commit=local'";
 
+    if (streams && pgsql_site_is_node(node))
+        as = PGSQL_SITE_NAME;
     if (!streams || !has_name(&session->paths, as))
         snprintf(name, sizeof name, " application_name='%.*s'",
                  PGSQL_SESSION_NAME_MAX, as);

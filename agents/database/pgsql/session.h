@@ -28,6 +28,7 @@ struct pgsql_session {
     const struct database *database;
     const struct ocf *ocf;
     struct pgsql_paths paths;
+    enum site_role site; /* driver.note_site */
     bool found;
     bool unready;
     bool may_rewind;      /* driver.allow_rewind */

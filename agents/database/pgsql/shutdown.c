@@ -110,6 +110,29 @@ void pgsql_shutdown_admit_logins(struct pgsql_session *session)
     session->logins = NULL;
 }
 
+static bool shut_down(struct pgsql_session *session)
+{
+    pgsql_shutdown_prepare(session);
+    session->drained = true;
+    refuse_logins(session);
+    return pgsql_session_shut_down(session) == OCF_SUCCESS;
+}
+
+bool pgsql_shutdown_close_early(void *context, struct position *last)
+{
+    struct pgsql_session *session = context;
+    struct pgsql_control control;
+
+    if (!is_primary(session) || !pgsql_installation_is_tested(&session->paths))
+        return false;
+    pgsql_slot_copies_store(session);
+    if (pgsql_status_position(session, last) != 0 || !shut_down(session))
+        return false;
+    control = pgsql_paths_control(&session->paths);
+    last->parts[0].last = control.checkpoint + 1;
+    return control.state == SHUT_DOWN;
+}
+
 bool pgsql_shutdown_drain(void *context, const char *node)
 {
     struct pgsql_session *session = context;
@@ -130,10 +153,7 @@ bool pgsql_shutdown_drain(void *context, const char *node)
     if (PGSQL_CONN_HOLDS(session->conn,
                          "NOT EXISTS (SELECT FROM pg_replication_slots "
                          "WHERE " PGSQL_SLOT_OF_USER ")")) {
-        pgsql_shutdown_prepare(session);
-        session->drained = true;
-        refuse_logins(session);
-        done = pgsql_session_shut_down(session) == OCF_SUCCESS;
+        done = shut_down(session);
         pgsql_libpq_set_deadline(
             standby,
             budget_within_ms(session->database, BUDGET_WAIT, STANDBY_MS));

@@ -19,4 +19,7 @@ bool pgsql_shutdown_drain(void *context, const char *node);
 /* After that, before the server starts again and before the session ends. */
 void pgsql_shutdown_admit_logins(struct pgsql_session *session);
 
+/* `close_early` of driver.h. */
+bool pgsql_shutdown_close_early(void *context, struct position *last);
+
 #endif

@@ -9,6 +9,7 @@
 #include <syslog.h>
 
 #include "agents/database/pgsql/script.h"
+#include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/slot_copies.h"
 #include "agents/database/pgsql/slot_list.h"
 #include "agents/database/pgsql/start.h"
@@ -243,6 +244,8 @@ static bool follow_slot(struct pgsql_session *session, const char *node)
         snprintf(wanted, sizeof wanted, "%s", now);
     else if (strcmp(pgsql_conn_text(conn, "syncs"), "on") == 0)
         name_slot(session->database->self, wanted);
+    if (pgsql_site_is_node(node))
+        wanted[0] = '\0';
     if (strcmp(now, wanted) == 0 &&
         strcmp(pgsql_conn_text(conn, "status"), "streaming") == 0)
         return true;

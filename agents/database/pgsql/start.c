@@ -135,12 +135,12 @@ void pgsql_start_complete_archive(const struct pgsql_paths *paths)
         run_with_options(paths, "archive");
 }
 
-void pgsql_start_mark_standby(const struct pgsql_paths *paths)
+void pgsql_start_mark_standby(const struct pgsql_paths *paths, bool archives)
 {
     if (pgsql_start_was_primary(paths))
         smallfile_write(&paths->dir, signal_file, "");
     set_role(paths, "standby\n");
-    if (pgsql_paths_has(paths, UNARCHIVED)) {
+    if (archives && pgsql_paths_has(paths, UNARCHIVED)) {
         ocf_log(paths->ocf, LOG_NOTICE,
                 "archiving any WAL of this database in %s/" UNARCHIVED,
                 paths->data);

@@ -39,9 +39,9 @@ int pgsql_start_mark_primary(const struct pgsql_paths *paths);
 /* On a primary: archives in the background what its predecessors have left unarchived. */
 void pgsql_start_complete_archive(const struct pgsql_paths *paths);
 
-/* Before it follows another node: records that, drops the saved unlogged tables, and starts
+/* Before it follows another node: records that, drops the saved unlogged tables, and may start
  * to archive the WAL that it left unarchived as a primary. */
-void pgsql_start_mark_standby(const struct pgsql_paths *paths);
+void pgsql_start_mark_standby(const struct pgsql_paths *paths, bool archives);
 
 /* A start as a standby empties unlogged tables, so those of a primary that was shut down
  * cleanly are saved. */

@@ -8,6 +8,7 @@
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/position.h"
 #include "agents/database/pgsql/receiver.h"
+#include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/start.h"
 #include "agents/database/pgsql/unready.h"
 
@@ -154,7 +155,7 @@ void pgsql_status_lag(struct pgsql_conn *conn, struct tally_lags *lags)
               "replay_lsn AS bytes, date_part('epoch', replay_lag) AS seconds "
               "FROM pg_stat_get_wal_senders() w, pg_stat_get_activity(w.pid) "
               "WHERE NOT pg_is_in_recovery() AND datid IS NULL AND replay_lsn "
-              "IS NOT NULL");
+              "IS NOT NULL AND application_name <> '" PGSQL_SITE_NAME "'");
 
     for (; more; more = pgsql_conn_next(conn)) {
         const char *seconds = pgsql_conn_text(conn, "seconds");
@@ -187,12 +188,13 @@ int pgsql_status_read(struct pgsql_session *session,
             conn,
             "SELECT (NOT pg_is_in_recovery())::int AS writable, "
             "substring(current_setting('synchronous_standby_names') "
-            "from 'ANY (\\d+)') AS acks, (SELECT count(*) FROM "
-            "pg_stat_get_wal_senders() WHERE state = 'streaming' AND "
+            "from 'ANY (\\d+)') AS acks, (SELECT count(*) "
+            "FROM " PGSQL_SITE_LOCAL_SENDERS " WHERE state = 'streaming' AND "
             "(sync_priority > 0 OR "
             "(strpos(current_setting('synchronous_standby_names'), "
-            "'%s') > 0))) AS ackers, (SELECT count(*) FROM "
-            "pg_stat_get_wal_senders() WHERE state = 'streaming') AS streams, "
+            "'%s') > 0))) AS ackers, (SELECT count(*) "
+            "FROM " PGSQL_SITE_LOCAL_SENDERS
+            " WHERE state = 'streaming') AS streams, "
             "(SELECT 1000 * extract(epoch FROM clock_timestamp() - "
             "min(query_start)) FROM pg_stat_get_activity(NULL) WHERE "
             "wait_event = "

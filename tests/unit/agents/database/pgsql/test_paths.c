@@ -75,7 +75,7 @@ static void following_clears_the_mark_of_a_former_primary(void **state)
     assert_true(
         smallfile_write(&paths.dir, "standby.signal", "was a primary\n") == 0);
     assert_true(pgsql_start_was_primary(&paths));
-    pgsql_start_mark_standby(&paths);
+    pgsql_start_mark_standby(&paths, true);
     assert_false(pgsql_start_was_primary(&paths));
 }
 
