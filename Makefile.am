@@ -73,6 +73,7 @@ EXTRA_DIST += \
 	docs/replication-slots.md \
 	docs/services.md \
 	docs/setup.md \
+	docs/sites.md \
 	docs/states.md \
 	docs/systemd.md \
 	docs/testing.md \

@@ -17,6 +17,7 @@
     /* changing */                                                             \
     F(setup)                                                                   \
     F(switchover)                                                              \
+    F(site)                                                                    \
     F(restart)                                                                 \
     F(adopt)                                                                   \
     F(reinit)                                                                  \

@@ -40,6 +40,9 @@ libadmin_a_SOURCES = \
 	tools/setup/setup_progress.c tools/setup/setup_progress.h \
 	tools/setup/setup_second.c tools/setup/setup_second.h \
 	tools/setup/setup_server.c tools/setup/setup_server.h \
+	tools/setup/setup_site.c tools/setup/setup_site.h \
+	tools/site/site_command.c \
+	tools/site/site_plan.c tools/site/site_plan.h \
 	tools/commands/snapshot.c tools/commands/snapshot.h \
 	tools/commands/status.c \
 	tools/commands/switchover.c \
@@ -55,6 +58,7 @@ libadmin_a_SOURCES = \
 	tools/doctor/doctor_pacemaker.c \
 	tools/doctor/doctor_ports.c \
 	tools/doctor/doctor_resource.c \
+	tools/doctor/doctor_site.c \
 	tools/doctor/doctor_stop_order.c \
 	tools/facts/advice.c tools/facts/advice.h \
 	tools/facts/address.c tools/facts/address.h \
@@ -78,6 +82,7 @@ libadmin_a_SOURCES = \
 	tools/facts/reports.c tools/facts/reports.h \
 	tools/facts/idle.c tools/facts/idle.h \
 	tools/facts/run.c tools/facts/run.h \
+	tools/facts/sites.c tools/facts/sites.h \
 	tools/facts/systemd.c tools/facts/systemd.h \
 	tools/facts/stalls.c \
 	tools/facts/stalls.h \
@@ -153,6 +158,7 @@ dist_api_DATA = \
 	schemas/api/backup.rng \
 	schemas/api/replica.rng \
 	schemas/api/setup.rng \
+	schemas/api/site.rng \
 	schemas/api/switchover.rng \
 	schemas/api/verify.rng \
 	schemas/api/result.rng

@@ -37,6 +37,16 @@ groups:
           summary: "Too few standbys of {{ $labels.group }} are known to replicate."
           description: "Type: hotwarm explain {{ $labels.group }}"
 
+      - alert: HotwarmSiteBehind
+        expr: |
+          max without (instance, node) (hotwarm_site_following) == 0
+          or min without (instance, node) (hotwarm_site_lag_seconds) > 60
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The standby site of {{ $labels.group }} does not follow, or lags by more than a minute."
+          description: "Type: hotwarm status {{ $labels.group }}"
+
       - alert: HotwarmDatabaseStalls
         expr: max without (instance, node) (hotwarm_database_stall_seconds) >= 10
         labels: {severity: critical}

@@ -23,6 +23,18 @@ tests:
           - exp_labels: {agent: replica, group: bad, severity: critical}
             exp_annotations: {summary: bad serves on no node., description: "Type: hotwarm explain bad"}
 
+  - name: SiteBehind, if it does not follow and if it lags
+    interval: 1m
+    input_series:
+      - {series: 'hotwarm_site_following{node="bad",group="bad"}', values: 0+0x17 1+0x2}
+      - {series: 'hotwarm_site_lag_seconds{node="bad",group="bad"}', values: _x18 90+0x2}
+      - {series: 'hotwarm_site_following{node="good",group="good"}', values: 1+0x20}
+      - {series: 'hotwarm_site_lag_seconds{node="good",group="good"}', values: 2+0x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="HotwarmSiteBehind",group="bad"}', value: 1}]
+
   - name: NoSpareVoter, not for a sound pair
     interval: 1m
     input_series:

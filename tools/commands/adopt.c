@@ -131,6 +131,11 @@ static void plan(struct record_change *change)
                    cluster_is_stopped(change->cluster, change->resource,
                                       change->old.primary);
 
+    if (!site_may_open(&change->old) && change->old.site.role != SITE_UNSURE &&
+        change->old.site.role != SITE_TAKING) {
+        findings_add(change->result, PLAN_SITE, change->name);
+        return;
+    }
     switch (override_adopt(&change->next, change->node, stopped)) {
     case OVERRIDE_DONE:
         describe(change);

@@ -25,13 +25,13 @@ static void add_size(json_t *row, const char *key, uint64_t bytes)
     tree_text(row, key, "%" PRIu64 " %s", bytes, units[unit]);
 }
 
-static void add_row(json_t *rows, const json_t *member)
+static void add_row(json_t *rows, const json_t *member, bool relays)
 {
     json_t *row = tree_object(rows, NULL);
 
     tree_copy(row, member, "node role timeline position");
     if (tree_is(member, "role", "promoted")) {
-        tree_string(row, "role", "primary");
+        tree_string(row, "role", relays ? "relay" : "primary");
     } else if (tree_is(member, "role", "unpromoted")) {
         tree_string(row, "role", "standby");
         tree_copy(row, member, "synchronous");
@@ -63,7 +63,7 @@ static void print_table(const json_t *result)
     json_t *rows = json_array();
 
     TREE_EACH (member, result, "members") {
-        add_row(rows, member);
+        add_row(rows, member, tree_get_flag(result, "site_standby"));
         if (tree_has(member, "timeline")) {
             columns[POSITION] = "TL:timeline";
             columns[POSITION + 1] = "POSITION:position";
@@ -143,6 +143,7 @@ static void print_members(const json_t *result)
         putchar('\n');
     TREE_EACH (member, result, "members")
         print_member(result, member);
+    reports_print_kept(result);
     lost_slots_print(result, "! ");
     if (tree_count(result, "members", "pending_restart") > 0)
         text_plain("To apply the settings, type: hotwarm restart %s",

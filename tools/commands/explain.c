@@ -7,6 +7,7 @@
 #include "tools/facts/advice.h"
 #include "tools/facts/diagnose.h"
 #include "tools/facts/failovers.h"
+#include "tools/facts/sites.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
 
@@ -92,7 +93,7 @@ static void summarize(const struct group *group, json_t *result)
 {
     size_t sound = tree_count(result, "members", "sound");
     const char *does = group->replicated || cluster_is_database(group->resource)
-                           ? "takes writes"
+                           ? sites_service(result)
                            : "serves";
     char votes[128] = "";
 

@@ -20,6 +20,7 @@ static const char *state_of(const struct group *group)
                  tree_get_number(group->tree, "voters");
 
     fault |= tree_has(group->tree, "lost_slots");
+    fault |= tree_has(group->tree, "site_warning");
     TREE_EACH (member, group->tree, "members")
         fault |= diagnose_is_fault(member) || tree_has(member, "full_disk") ||
                  tree_has(member, "routing_failure");
@@ -182,6 +183,10 @@ static void print_faults_of(struct faults *faults, const json_t *row)
     if (tree_has(row, "fast_warning"))
         print_fault(faults, row, NULL, "fast_warning");
     faults->need_doctor |= faults->lines > before && !joins;
+    if (tree_has(row, "site_warning")) {
+        print_fault(faults, row, NULL, "site_warning");
+        faults->need_doctor = true;
+    }
 }
 
 static void print_faults(const json_t *result)
@@ -234,6 +239,13 @@ static void print(const json_t *result)
                    "READY:ready", "LAG:lag_entries", "SERVES ON:serves_on");
     else
         puts("There is no resource of hotwarm.");
+    TREE_EACH (row, result, "resources") {
+        if (tree_has(row, "site_summary")) {
+            putchar('\n');
+            text_plain("%s: %s", tree_get_text(row, "name"),
+                       tree_get_text(row, "site_summary"));
+        }
+    }
     print_faults(result);
     versions_print(json_object_get(result, "resources"),
                    tree_get_text(result, "local"));

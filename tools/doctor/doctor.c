@@ -30,6 +30,7 @@ static void examine(const struct group *group, void *context)
         return;
     doctor_resource(visit->result, group->cluster, group->resource);
     doctor_ports(visit->result, group, visit->call->run_dir);
+    doctor_site(visit->result, group);
     doctor_env_file(visit->result, group->resource);
     if (visit->has_systemd)
         doctor_boot_resource(visit->result, group, visit->call->run_dir);
@@ -90,7 +91,8 @@ const struct command command_doctor = {
         "It checks fencing, Corosync's token and quorum options, the settings "
         "and constraints of hotwarm's resources, and each replica's state, "
         "clock, flush time and version. It checks a database's ports between "
-        "each two nodes. File modes, free space, and what starts and is "
+        "each two nodes. The path to a second site, "
+        "file modes, free space, and what starts and is "
         "mounted at boot are checked only on this "
         "node, so run it once on each. It changes nothing.\n\n"
         "An error means that writes may be lost, or that something does not "

@@ -45,6 +45,9 @@ void doctor_health(json_t *result, const struct group *group);
 void doctor_ports(json_t *result, const struct group *group,
                   const char *run_dir);
 
+/* Whether this node reaches each node of a database's other site, with the same secret. */
+void doctor_site(json_t *result, const struct group *group);
+
 /* What would fail at this node's next boot (tests/cluster/lib/packages-node). doctor_boot_cluster
  * returns false if Pacemaker is no service of systemd here, so that the others do not apply. */
 bool doctor_boot_cluster(json_t *result, const json_t *cluster);

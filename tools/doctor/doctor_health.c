@@ -182,6 +182,9 @@ void doctor_health(json_t *result, const struct group *group)
     if (tree_has(group->tree, "fast_warning"))
         findings_add(result, DOCTOR_NOT_FAST, group->name,
                      tree_get_text(group->tree, "fast_warning"), group->name);
+    if (tree_has(group->tree, "site_warning"))
+        findings_add(result, DOCTOR_SITE, group->name,
+                     tree_get_text(group->tree, "site_warning"), group->name);
     TREE_EACH (member, group->tree, "members") {
         const json_t *report = group_report(group, member);
         check_member(result, group, member);

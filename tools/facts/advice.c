@@ -5,6 +5,7 @@
 
 #include "agents/database/handback/handback_order.h"
 #include "tools/facts/lines.h"
+#include "tools/facts/sites.h"
 #include "tools/output/text.h"
 #include "tools/rules.h"
 
@@ -172,6 +173,21 @@ static void of_stall(const struct group *group)
         advice_set(group, ADVICE_STALL_MOVE, node, group->name, group->relief);
 }
 
+static void of_site(const struct group *group)
+{
+    enum site_role role = SITE_NONE;
+
+    record_parse_role(tree_get_text(group->tree, "site_role"), &role);
+    if (role == SITE_OFFERED)
+        advice_set(group, ADVICE_SITE_OFFERED, group->name);
+    else if (role == SITE_RECALLING)
+        advice_set(group, ADVICE_SITE_RECALLING, group->name);
+    else if (role == SITE_UNSURE)
+        advice_set(group, ADVICE_SITE_UNSURE, group->name);
+    else if (role == SITE_DEPOSED)
+        advice_set(group, ADVICE_SITE_DEPOSED, group->name);
+}
+
 static void of_data(const struct group *group)
 {
     const json_t *strict = tree_find(group->tree, "members", "rule",
@@ -247,8 +263,8 @@ static void of_rest(const struct group *group)
 void advice_add(const struct group *group)
 {
     static void (*const checks[])(const struct group *group) = {
-        of_cluster, of_database,  of_replica_group, of_stall,
-        of_data,    of_promotion, of_rest};
+        of_cluster, of_database, of_replica_group, of_stall,
+        of_site,    of_data,     of_promotion,     of_rest};
 
     if (tree_get_flag(group->tree, "serving"))
         return;
@@ -274,8 +290,9 @@ void advice_print(const json_t *tree)
     if (!tree_has(tree, "advice"))
         return;
     putchar('\n');
-    text_plain(rules_match(tree, ADVICE_CLUSTER_DOWN)
-                   ? "If %s takes no writes:"
+    text_plain(rules_match(tree, ADVICE_CLUSTER_DOWN) ? "If %s takes no writes:"
+               : tree_get_flag(tree, "site_standby")
+                   ? "To make %s answer reads:"
                    : "To make %s take writes:",
                tree_get_text(tree, "name"));
     text_paragraph(TEXT_PLAIN, "  ", "%s", tree_get_text(tree, "advice"));

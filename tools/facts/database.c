@@ -15,6 +15,7 @@
 #include "tools/facts/lost_slots.h"
 #include "tools/facts/remedy.h"
 #include "tools/facts/reports.h"
+#include "tools/facts/sites.h"
 #include "tools/facts/stalls.h"
 
 /* One failure is usual when a donor is lost, or a rewind or copy_command gives way to a copy. */
@@ -63,6 +64,32 @@ static void read_group(struct view *view, const char *run_dir)
     if (why != NULL)
         snprintf(view->unreadable, sizeof view->unreadable,
                  "group %.64s: %.150s", holder, why);
+}
+
+static void take_sites(const struct view *view)
+{
+    const struct group *group = view->group;
+    struct sites sites;
+
+    if (group->indirect)
+        return;
+    sites_judge(&sites, group->resource, &view->record,
+                reports_site(view->reply, false),
+                reports_site(view->reply, true));
+    sites_describe(&sites, group->resource, group->tree);
+}
+
+static bool needs_acks(const struct view *view)
+{
+    return cluster_needs_members(view->group->resource) &&
+           !site_is_standby(&view->record);
+}
+
+/* Whether the site's role keeps the promoted node from serving. */
+static bool is_closed(const struct record *record)
+{
+    return !site_may_open(record) && !site_is_standby(record) &&
+           record->site.role != SITE_CLOSING;
 }
 
 static bool runs(const json_t *member)
@@ -206,6 +233,8 @@ static const char *why_read_only(const struct place *at)
 
     if (at->health.state == HEALTH_UNKNOWN && listed != NULL)
         return cluster_failure_reason(listed);
+    if (is_closed(&at->view->record))
+        return "this site is closed";
     return at->health.state == HEALTH_PRIMARY
                ? "the record does not name it as the primary"
                : why_or(at, "it does not have all writes yet");
@@ -218,11 +247,12 @@ static void judge_promoted(const struct place *at)
     /* A report from before the promotion does not describe the primary. */
     bool reported = state != HEALTH_UNKNOWN && at->health.promoted &&
                     at->health.term == record->term;
-    bool writable = at->view->group->indirect ||
-                    (strcmp(record->primary, at->node) == 0 &&
-                     !record_is_final(record, at->recorded) &&
-                     (!reported || state == HEALTH_PRIMARY ||
-                      (state == HEALTH_BUSY && !record->ending)));
+    bool writable =
+        at->view->group->indirect ||
+        (strcmp(record->primary, at->node) == 0 && !is_closed(record) &&
+         !record_is_final(record, at->recorded) &&
+         (!reported || state == HEALTH_PRIMARY ||
+          (state == HEALTH_BUSY && !record->ending)));
 
     tree_flag(at->member, "serves", writable);
     if (writable && !reported) {
@@ -262,7 +292,7 @@ static const char *why_not_ready(const struct place *at)
     if (promotable && at->health.fitness != HEALTH_READY)
         return why_or(at, "it has to catch up first");
     if (!is_counted(at) && !tree_get_flag(at->member, "nosync") &&
-        cluster_needs_members(at->view->group->resource))
+        needs_acks(at->view))
         return "the primary does not wait for it yet, so it may lack "
                "acknowledged writes";
     if (promotable && !tree_has(at->member, "score"))
@@ -401,7 +431,7 @@ static void judge_fast(const struct view *view)
     const char *why = reports_fallback(view->reply);
 
     if (!fast_is_set(group->resource) || group->indirect ||
-        !tree_get_flag(group->tree, "serving"))
+        !site_may_open(&view->record) || !tree_get_flag(group->tree, "serving"))
         return;
     if (!record_is_leased(&view->record))
         tree_text(group->tree, "fast_warning",
@@ -440,7 +470,8 @@ static void judge_strict(const struct place *primary)
                 !tree_get_flag(member, "nosync") &&
                 lines_has_word("streaming busy unknown",
                                tree_get_text(member, "health"));
-    if (!cluster_is_strict(group->resource) || able >= wanted)
+    if (!cluster_is_strict(group->resource) || able >= wanted ||
+        site_is_standby(&primary->view->record))
         return;
     tree_flag(group->tree, "serving", false);
     diagnose_set(primary->member, MEMBER_WRITES_WAIT, RULES_NUMBER(able),
@@ -456,8 +487,7 @@ static void judge_redundancy(const struct place *primary)
     size_t sound = standbys.promotable > 0 ? standbys.counted : 0;
     size_t unknown = database_unreported(tree) -
                      tree_is(primary->member, "health", "unknown");
-    bool enough_acks =
-        !cluster_needs_members(group->resource) || group->acks >= wanted;
+    bool enough_acks = !needs_acks(primary->view) || group->acks >= wanted;
     const char *reported = tree_is(primary->member, "health", "primary")
                                ? primary->health.why
                                : "";
@@ -467,6 +497,9 @@ static void judge_redundancy(const struct place *primary)
                   "It is not known whether it is writable and redundant.");
         return;
     }
+    /* A standby site is a spare itself, so one node is enough. */
+    if (site_is_standby(&primary->view->record))
+        wanted = cluster_instances(group->cluster, group->resource) > 1;
     tree_number(tree, "sound_standbys", sound);
     tree_number(tree, "wanted_standbys", wanted);
     if (sound < wanted && sound + unknown >= wanted && enough_acks) {
@@ -555,6 +588,7 @@ void database_amend(struct group *group, const char *run_dir)
                      "node (%s). So it is not known which standbys have all "
                      "writes.",
                      group->name, view.unreadable);
+    take_sites(&view);
     take_successor(&view);
     TREE_EACH (member, group->tree, "members") {
         struct place at = place_of(&view, member, member_at);

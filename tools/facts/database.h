@@ -29,6 +29,7 @@
  *      writes-wait, nofailover
  *
  *   Positions, lag and settings: reports.h. Hangs, stalled disks and lost links: stalls.h.
+ *   A second site: sites.h. At a standby site, no commit waits, and there is no lease.
  *
  * INVARIANTS (tests/tool/databases, tests/cluster/database-health)
  *   What is not known is never sound or redundant.

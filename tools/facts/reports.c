@@ -13,6 +13,7 @@
 #include "agents/database/report/events.h"
 #include "lib/mem.h"
 #include "tools/facts/lines.h"
+#include "tools/output/text.h"
 
 enum {
     PARTS = REPORTS_STALL + 1,
@@ -57,6 +58,8 @@ int reports_ask(const struct group *group, const char *run_dir,
         tree_text(command, NULL, HEALTH_WATCHES_KEY, group->name, node);
         tree_text(command, NULL, STALL_KEY, group->name, node);
     }
+    tree_text(command, NULL, SITE_KEY, group->name);
+    tree_text(command, NULL, SITE_OTHER_KEY, group->name);
     tree_text(command, NULL, STALLS_KEY, group->name);
     tree_text(command, NULL, RECORD_FALLBACK_KEY, group->name);
     return ask(group, run_dir, command, reply);
@@ -79,6 +82,11 @@ const char *reports_record(const redisReply *reply)
 const char *reports_fallback(const redisReply *reply)
 {
     return reply != NULL ? text_at(reply, reply->elements - 1) : "";
+}
+
+const char *reports_site(const redisReply *reply, bool other)
+{
+    return reply != NULL ? text_at(reply, reply->elements - 4 + other) : "";
 }
 
 uint64_t reports_stall_moves(const redisReply *reply)
@@ -220,6 +228,41 @@ void reports_set_lag(json_t *member, int64_t bytes, int64_t transactions,
     set_figure(member, "lag_ms", ms);
 }
 
+static void take_kept(json_t *member, const char *text)
+{
+    char value[LINE_BYTES];
+
+    if (first_line(text, "kept_path", value))
+        tree_string(member, "kept_path", value);
+    if (first_line(text, "kept_command", value))
+        tree_string(member, "kept_command", value);
+    if (first_line(text, "kept_transactions", value))
+        tree_number(member, "kept_transactions",
+                    strtoull(value, NULL, 10) & INT64_MAX);
+}
+
+void reports_print_kept(const json_t *tree)
+{
+    TREE_EACH (member, tree, "members") {
+        char count[24] = "not counted";
+
+        if (!tree_has(member, "kept_path"))
+            continue;
+        if (tree_has(member, "kept_transactions"))
+            snprintf(count, sizeof count, "%" PRIu64,
+                     tree_get_number(member, "kept_transactions"));
+        text_paragraph(TEXT_DOUBTFUL, "Kept: ",
+                       "%s has set aside writes that the database lacks, in "
+                       "%s. Transactions: %s.",
+                       tree_get_text(member, "node"),
+                       tree_get_text(member, "kept_path"), count);
+        /* It has quotes, so it must not wrap. */
+        if (tree_has(member, "kept_command"))
+            printf("      To read them, type there:\n        %s\n",
+                   tree_get_text(member, "kept_command"));
+    }
+}
+
 static void take_details(const struct group *group, json_t *member,
                          const char *text)
 {
@@ -288,6 +331,8 @@ void reports_take(const struct group *group, const redisReply *reply)
         json_object_set_new(texts, "details", json_string_nocheck(details));
         json_object_set_new(texts, "settings", json_string_nocheck(settings));
         take_details(group, member, details);
+        if (tree_has(group->tree, "site_role"))
+            take_kept(member, details);
         if (*settings != '\0')
             take_settings(member, settings);
     }

@@ -9,6 +9,7 @@
  *      lag_bytes, lag_entries, lag_ms
  *      pending_restart          with pending_settings: their names, with blanks between them
  *      invalid_configuration    where the server's files have an error
+ *      kept_path, kept_transactions, kept_command    with a second site: the writes set aside last
  *
  *   group->details has, under each node's name, the texts "details" and "settings".
  */
@@ -34,6 +35,7 @@ int reports_ask(const struct group *group, const char *run_dir,
 /* Of such a reply, which may be NULL; "" if it is missing. `member`: its index. */
 const char *reports_record(const redisReply *reply);
 const char *reports_fallback(const redisReply *reply);
+const char *reports_site(const redisReply *reply, bool other);
 const char *reports_text(const redisReply *reply, size_t member,
                          enum reports_part part);
 
@@ -65,6 +67,9 @@ bool reports_read_events(const struct group *group, const char *run_dir,
 
 /* Takes the details of the members that have a known `health`. */
 void reports_take(const struct group *group, const redisReply *reply);
+
+/* Prints what the members of `tree` have kept. */
+void reports_print_kept(const json_t *tree);
 
 /* Sets a member's lag; a negative figure is unknown. `member` may be NULL. */
 void reports_set_lag(json_t *member, int64_t bytes, int64_t transactions,

@@ -13,6 +13,7 @@
 #include "tools/facts/lines.h"
 #include "tools/facts/reports.h"
 #include "tools/facts/run.h"
+#include "tools/facts/sites.h"
 #include "tools/leave/leave_cib.h"
 #include "tools/output/findings.h"
 #include "tools/output/report.h"
@@ -107,6 +108,10 @@ static void check_members(const struct leave *leave, const struct group *group)
         tree_find(group->tree, "members", "role", "promoted");
     json_t *result = leave->result;
 
+    if (sites_is_passive(group->tree)) {
+        findings_add(result, LEAVE_SITE, group->name);
+        return;
+    }
     if (!tree_get_flag(primary, "serves") ||
         !tree_get_flag(group->tree, "record_read")) {
         findings_add(result, LEAVE_NOT_SERVING, group->name, group->name);

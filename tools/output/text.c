@@ -169,8 +169,11 @@ void text_command(const json_t *item, size_t indent)
 
 void text_warnings(const json_t *result)
 {
-    static const char *const keys[] = {"warning", "fast_warning"};
+    static const char *const keys[] = {"warning", "fast_warning",
+                                       "site_warning"};
 
+    if (tree_has(result, "site_summary"))
+        text_plain("%s", tree_get_text(result, "site_summary"));
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         if (tree_has(result, keys[i]))
             text_paragraph(TEXT_BAD, "Warning: ", "%s",

@@ -29,7 +29,7 @@ void text_columns(const json_t *object, const char *list,
  * wraps. */
 void text_command(const json_t *item, size_t indent);
 
-/* Those of a database (facts/database.h). */
+/* Those of a database (facts/database.h), after the line on its sites. */
 void text_warnings(const json_t *result);
 
 /* The texts of the list "notes": which sources were unavailable. */

@@ -9,6 +9,7 @@
 
 #include "tools/facts/cluster.h"
 #include "tools/facts/lines.h"
+#include "tools/facts/sites.h"
 #include "tools/output/findings.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
@@ -29,6 +30,9 @@ enum {
     OPTION_FAST,
     OPTION_HTTP_PORT,
     OPTION_ROLE_COMMAND,
+    OPTION_STANDBY_SITE,
+    OPTION_STANDBY_OF,
+    OPTION_SITE_SECRET,
     OPTION_NAME,
     OPTION_GROUP,
     OPTION_PARAMETERS,
@@ -67,6 +71,22 @@ static const struct usage_option options[OPTIONS] = {
                              .text =
                                  "Sets role_command, which runs when a node's "
                                  "role changes, for example to move a route."},
+    [OPTION_STANDBY_SITE] =
+        {.name = "standby-site",
+         .list = true,
+         .value = "HOSTS",
+         .text = "Lets a second site follow this database. HOSTS are its "
+                 "database nodes, separated by commas."},
+    [OPTION_STANDBY_OF] = {.name = "standby-of",
+                           .list = true,
+                           .value = "HOSTS",
+                           .text =
+                               "Creates a standby site of the database that "
+                               "runs on these nodes of another cluster."},
+    [OPTION_SITE_SECRET] = {.name = "site-secret",
+                            .value = "FILE",
+                            .text = "The file with the secret that all "
+                                    "database nodes of both sites share."},
     [OPTION_NAME] = {.name = "name",
                      .value = "RESOURCE",
                      .text = "The database's name. Without it: db, with a "
@@ -274,6 +294,26 @@ static bool take_setting(const struct call *call, size_t option,
     return false;
 }
 
+static bool take_site(const struct call *call, struct setup_wish *wish)
+{
+    int sides = (call->given[OPTION_STANDBY_SITE] != NULL) +
+                (call->given[OPTION_STANDBY_OF] != NULL);
+
+    if (sides != (call->given[OPTION_SITE_SECRET] != NULL)) {
+        command_error(
+            "a second site needs --site-secret, and either --standby-site (at "
+            "the active site) or --standby-of (at the standby site)");
+        return false;
+    }
+    if (sides > 0)
+        tree_flag(wish->additions, "site_port", true);
+    return take_setting(call, OPTION_SITE_SECRET, "site_secret_file", NULL,
+                        wish) &&
+           take_setting(call, OPTION_STANDBY_SITE, "site_nodes", NULL, wish) &&
+           take_setting(call, OPTION_STANDBY_OF, "site_nodes", NULL, wish) &&
+           take_setting(call, OPTION_STANDBY_OF, "site_standby", "true", wish);
+}
+
 static const char *spell_command(const struct call *call, struct buf *line)
 {
     buf_printf(line, "hotwarm setup %s", call->words[0]);
@@ -302,7 +342,9 @@ static bool take_options(const struct call *call, struct setup_wish *wish)
            take_list(call, OPTION_PARAMETERS, NULL, wish->parameters) &&
            take_setting(call, OPTION_FAST, "failover", "fast", wish) &&
            take_setting(call, OPTION_HTTP_PORT, "http_port", NULL, wish) &&
-           take_setting(call, OPTION_ROLE_COMMAND, "role_command", NULL, wish);
+           take_setting(call, OPTION_ROLE_COMMAND, "role_command", NULL,
+                        wish) &&
+           take_site(call, wish);
 }
 
 /* ---- text ---- */
@@ -331,6 +373,8 @@ static const char *what_is_missing(const json_t *result)
             !tree_is(finding, "severity", "advice"))
             return "not all nodes are ready";
     }
+    if (tree_find(result, "findings", "rule", rules[DOCTOR_SITE].name) != NULL)
+        return "it does not follow the other site";
     return tree_find(result, "findings", "rule", rules[DOCTOR_NOT_FAST].name) !=
                    NULL
                ? "a failover would not be fast"
@@ -350,19 +394,22 @@ static void print(const json_t *result)
     if (tree_is(result, "verdict", "refused"))
         text_paragraph(TEXT_BAD, "No: ", "nothing was changed.");
     else if (tree_is(result, "verdict", "done"))
-        text_paragraph(TEXT_GOOD, "Done: ", "%s takes writes on %s.", name,
-                       primary);
+        text_paragraph(TEXT_GOOD, "Done: ", "%s %s on %s.", name,
+                       sites_service(result), primary);
     else if (tree_is(result, "verdict", "degraded"))
         text_paragraph(TEXT_DOUBTFUL, "Not complete: ",
-                       "%s takes writes on %s, but %s. The resources stay.",
-                       name, primary, what_is_missing(result));
+                       "%s %s on %s, but %s. The resources stay.", name,
+                       sites_service(result), primary, what_is_missing(result));
     else
         text_paragraph(TEXT_BAD, "Failed: ",
                        "%s %s. The resources stay. Fix the cause, and repeat "
                        "the command to watch them start.",
                        name,
-                       primary[0] == '\0' ? "takes no writes"
-                                          : "takes writes, but has no address");
+                       tree_get_flag(result, "site_standby")
+                           ? "does not serve as a standby site"
+                       : primary[0] == '\0'
+                           ? "takes no writes"
+                           : "takes writes, but has no address");
     findings_print(result, leads);
 }
 

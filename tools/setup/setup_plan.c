@@ -18,6 +18,7 @@
 #include "tools/setup/setup_fast.h"
 #include "tools/setup/setup_second.h"
 #include "tools/setup/setup_server.h"
+#include "tools/setup/setup_site.h"
 
 /* The first of the ports in packaging/system/firewalld/hotwarm.xml. */
 enum { FIRST_LANE_PORT = 5410 };
@@ -397,17 +398,20 @@ static const char *keep_database(const struct plan *plan,
                                  const json_t *database)
 {
     const char *name = tree_get_text(database, "name"), *key;
-    size_t steps = json_array_size(plan->steps);
-    json_t *value;
+    json_t *value, *added = NULL;
 
     tree_string(plan->result, "name", name);
     tree_string(plan->result, "group",
                 cluster_parameter(database, "replica_group"));
+    /* In one step, because some are valid only together. */
     json_object_foreach (plan->wish->parameters, key, value) {
-        if (is_addition(plan, database, key))
-            json_object_set(add_step(plan, "parameters", name), key, value);
+        if (!is_addition(plan, database, key))
+            continue;
+        if (added == NULL)
+            added = add_step(plan, "parameters", name);
+        json_object_set(added, key, value);
     }
-    if (json_array_size(plan->steps) == steps)
+    if (added == NULL)
         findings_add(plan->result, SETUP_EXISTS, name);
     json_object_foreach (plan->wish->parameters, key, value) {
         if (strcmp(cluster_parameter(database, key),
@@ -609,6 +613,7 @@ json_t *setup_plan(const struct setup_wish *wish, const json_t *cluster,
     plan_address(&plan, plan_database(&plan));
     order_existing_addresses(&plan);
     check_http_port(&plan);
+    setup_site_check(result, wish, cluster, plan.is_new ? NULL : plan.database);
     if (wish->fast)
         plan_balancers(&plan);
     setup_fast_check(

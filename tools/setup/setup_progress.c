@@ -13,6 +13,7 @@
 #include "tools/facts/pcs.h"
 #include "tools/facts/reports.h"
 #include "tools/facts/run.h"
+#include "tools/facts/sites.h"
 #include "tools/output/text.h"
 
 /* Less than the failure-timeout, after which Pacemaker would try again. */
@@ -122,8 +123,9 @@ static void look_at_member(const struct watch *watch, const struct group *group,
              starts            ? "It is starting."
              : rule[0] != '\0' ? tree_get_text(member, "reason")
              : !serves         ? "It is ready."
-             : cluster_promoted_max(group->resource) > 0 ? "It takes writes."
-                                                         : "It is started.");
+             : tree_get_flag(group->tree, "site_standby") ? "It answers reads."
+             : cluster_promoted_max(group->resource) > 0  ? "It takes writes."
+                                                          : "It is started.");
         return;
     }
     /* Without the rule's advice: Pacemaker may yet recover by itself. */
@@ -170,6 +172,34 @@ static void look_at_lease(const struct watch *watch,
               : tree_get_text(database->tree, "fast_warning"));
 }
 
+/* The active site is set up first. It is ready when it would answer the other one. */
+static void look_at_site(const struct watch *watch,
+                         const struct group *database, struct view *view)
+{
+    tree_copy(watch->result, database->tree, "site_standby");
+    if (!tree_has(database->tree, "site_warning"))
+        return;
+    if (sites_is_passive(database->tree)) {
+        if (view->settled)
+            show(watch, database->name, NULL,
+                 tree_get_text(database->tree, "site_warning"));
+        return;
+    }
+    json_object_del(database->tree, "site_warning");
+    json_t *own = json_copy(json_object_get(database->resource, "parameters"));
+    tree_string(own, "site_nodes", "127.0.0.1");
+    json_t *calls = sites_call(own, false);
+    if (tree_has(json_array_get(calls, 0), "error") &&
+        *cluster_role(database->cluster, database->resource,
+                      tree_get_text(database->cluster, "local")) != '\0') {
+        findings_add(view->health, SETUP_SITE_CLOSED, database->name,
+                     tree_get_text(json_array_get(calls, 0), "error"));
+        view->stuck |= view->settled;
+    }
+    json_decref(calls);
+    json_decref(own);
+}
+
 static void look_at(const struct watch *watch, json_t *cluster, const char *key,
                     struct view *view)
 {
@@ -187,6 +217,7 @@ static void look_at(const struct watch *watch, json_t *cluster, const char *key,
     view->serving &= tree_get_flag(group.tree, "serving");
     TREE_EACH (member, group.tree, "members")
         look_at_member(watch, &group, member, view);
+    look_at_site(watch, &group, view);
     doctor_health(view->health, &group);
     TREE_EACH (member, group.tree, "members")
         view->stuck |= view->settled && tree_has(member, "routing_failure");

@@ -1,0 +1,202 @@
+#include "tools/facts/sites.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agents/common/paths.h"
+#include "agents/database/rules/node_list.h"
+#include "lib/event.h"
+#include "tools/facts/cluster.h"
+#include "tools/facts/run.h"
+
+enum { USUAL_MONITOR_MS = 5000, CALL_MS = 10000 };
+
+/* ---- the reports ---- */
+
+/* Each monitor of the promoted node calls the other site. One may be missed. */
+static uint64_t recent_ms(const json_t *resource)
+{
+    char *unit;
+    uint64_t ms = strtoul(tree_get_text(tree_find(resource, "monitors", "role",
+                                                  "Promoted"),
+                                        "interval"),
+                          &unit, 10) &
+                  UINT32_MAX;
+
+    if (strncmp(unit, "ms", 2) != 0)
+        ms *= *unit == 'm' ? 60000 : 1000;
+    return CALL_MS + 2 * (ms > USUAL_MONITOR_MS ? ms : USUAL_MONITOR_MS);
+}
+
+static uint64_t age_ms(const struct site_report *report)
+{
+    uint64_t now_ms = event_now_ms();
+
+    return now_ms > report->at_ms ? now_ms - report->at_ms : 0;
+}
+
+static bool is_standby(enum site_role role)
+{
+    return role == SITE_STANDBY || role == SITE_TAKING;
+}
+
+/* NULL: it does what its role demands. */
+static const char *fault_of(const struct site_report *report)
+{
+    static const char *const faults[SITE_ROLES] = {
+        [SITE_NONE] = "has not accepted a standby site yet",
+        [SITE_ACTIVE] = "takes no writes",
+        [SITE_CLOSING] = "is closing for a move",
+        [SITE_OFFERED] = "has closed for a move",
+        [SITE_RECALLING] = "is cancelling a move",
+        [SITE_STANDBY] = "does not follow",
+        [SITE_TAKING] = "is taking over",
+        [SITE_UNSURE] = "is closed after an outage",
+        [SITE_DEPOSED] =
+            "has been replaced as the active site, and does not follow"};
+
+    return report->sound &&
+                   (report->role == SITE_ACTIVE || report->role == SITE_STANDBY)
+               ? NULL
+               : faults[report->role];
+}
+
+static void find_trouble(struct sites *sites)
+{
+    const struct site_report *own = &sites->own, *other = &sites->other,
+                             *faulty = fault_of(own) != NULL ? own : other;
+    char *text = sites->trouble;
+    const size_t size = sizeof sites->trouble;
+
+    if (other->at_ms == 0)
+        snprintf(text, size, "The other site has not been heard yet%s%s.",
+                 *own->why != '\0' ? ": " : "", own->why);
+    else if (!sites->heard)
+        snprintf(text, size,
+                 "The other site has not been heard for %" PRIu64 " s.",
+                 age_ms(other) / 1000);
+    else if (!sites->reported)
+        snprintf(text, size,
+                 "No promoted node of this site has reported lately.");
+    else if (fault_of(faulty) != NULL)
+        snprintf(text, size, "%s site %s%s%s.",
+                 faulty == own ? "This" : "The other", fault_of(faulty),
+                 *faulty->why != '\0' ? ": " : "", faulty->why);
+    else if (own->role == other->role || own->epoch != other->epoch)
+        snprintf(text, size,
+                 "The other site has not reported since the roles changed.");
+}
+
+void sites_judge(struct sites *sites, const json_t *resource,
+                 const struct record *record, const char *own,
+                 const char *other)
+{
+    *sites = (struct sites){0};
+    sites->reported = site_report_parse(own, &sites->own) &&
+                      sites->own.term == record->term &&
+                      age_ms(&sites->own) < recent_ms(resource);
+    sites->heard = site_report_parse(other, &sites->other) &&
+                   age_ms(&sites->other) < recent_ms(resource);
+    if (sites->own.role != record->site.role)
+        sites->own.why[0] = '\0';
+    site_report_update(&sites->own, record);
+    find_trouble(sites);
+}
+
+void sites_describe(const struct sites *sites, const json_t *resource,
+                    json_t *tree)
+{
+    const char *nodes = cluster_parameter(resource, "site_nodes");
+    enum site_role role = sites->own.role;
+    bool active = role == SITE_NONE || role == SITE_ACTIVE,
+         follows = sites->trouble[0] == '\0';
+    const struct site_lag *lag =
+        is_standby(role) ? &sites->own.lag : &sites->other.lag;
+    char bytes[40] = "unknown", delay[40] = "unknown";
+
+    if (active && *nodes == '\0')
+        return;
+    tree_string(tree, "site_role", record_role_name(role));
+    tree_flag(tree, "site_standby", is_standby(role));
+    tree_flag(tree, "site_follows", follows);
+    if (sites->other.at_ms != 0) {
+        tree_string(tree, "other_site_role",
+                    record_role_name(sites->other.role));
+        tree_number(tree, "site_contact_ms", age_ms(&sites->other));
+    }
+    if (!follows)
+        tree_string(tree, "site_warning", sites->trouble);
+    if (follows && lag->bytes >= 0) {
+        tree_number(tree, "site_lag_bytes", (uint64_t)lag->bytes);
+        snprintf(bytes, sizeof bytes, "%" PRId64 " bytes", lag->bytes);
+    }
+    if (follows && lag->ms >= 0) {
+        tree_number(tree, "site_lag_ms", (uint64_t)lag->ms);
+        snprintf(delay, sizeof delay, "%.1f s", (double)lag->ms / 1000);
+    }
+    tree_text(tree, "site_summary",
+              "This site is %s. Other site: %s. Lag: %s; delay: %s.",
+              active             ? "active"
+              : is_standby(role) ? "the standby"
+                                 : "closed",
+              *nodes != '\0' ? nodes : "site_nodes is not set", bytes, delay);
+}
+
+bool sites_is_passive(const json_t *tree)
+{
+    return tree_has(tree, "site_role") &&
+           !tree_is(tree, "site_role", record_role_name(SITE_NONE)) &&
+           !tree_is(tree, "site_role", record_role_name(SITE_ACTIVE));
+}
+
+const char *sites_service(const json_t *tree)
+{
+    return tree_get_flag(tree, "site_standby") ? "answers reads"
+                                               : "takes writes";
+}
+
+/* ---- the path ---- */
+
+static bool call_host(json_t *call, const json_t *parameters, const char *host)
+{
+    const char *port = tree_has(parameters, "site_port")
+                           ? tree_get_text(parameters, "site_port")
+                           : "7420";
+    char *said, agent[32];
+    int code = run_tool_with_errors(
+        (const char *[]){paths_libexec("hotwarm-link"), "ask",
+                         tree_get_text(parameters, "site_secret_file"), host,
+                         port, "hello", NULL},
+        CALL_MS, &said);
+    bool answered = code == 0 && sscanf(said, "%*s %31s", agent) == 1;
+
+    said[strcspn(said, "\n")] = '\0';
+    tree_string(call, "host", host);
+    tree_string(call, "port", port);
+    if (answered)
+        tree_string(call, "agent", agent);
+    else
+        tree_string(call, "error",
+                    code == RUN_MISSING ? "hotwarm-link is not installed"
+                    : *said != '\0'     ? said
+                                        : "no answer");
+    free(said);
+    return answered;
+}
+
+json_t *sites_call(const json_t *parameters, bool all)
+{
+    json_t *calls = json_array();
+    char *copy = strdup(tree_get_text(parameters, "site_nodes")), *rest = copy,
+         *host;
+
+    while ((host = strsep(&rest, NODE_LIST_SEPARATORS)) != NULL) {
+        if (*host != '\0' &&
+            call_host(tree_object(calls, NULL), parameters, host) && !all)
+            break;
+    }
+    free(copy);
+    return calls;
+}

@@ -1,0 +1,133 @@
+#include "tools/site/site_plan.h"
+
+#include <time.h>
+
+#include "tools/output/findings.h"
+
+/* Clients would wait while the other site catches up. */
+enum { MOVE_LAG_MS = 10000, MOVE_LAG_BYTES = 64 << 20 };
+
+static const char *const summaries[] = {
+    [SITE_ORDER_MOVE] = "This site stops taking writes. The other site takes "
+                        "over when it has all of them, and this one "
+                        "becomes its standby. Nothing is lost or copied. "
+                        "Clients must connect to the other site.",
+    [SITE_ORDER_CANCEL] = "This site takes writes again, as soon as it is "
+                          "certain that the other site will not take over.",
+    [SITE_ORDER_PROMOTE] =
+        "This site takes writes, without the other site's consent.",
+    [SITE_ORDER_OPEN] =
+        "This site takes writes again, without asking the other site.",
+    [SITE_ORDER_FOLLOW] = "This site becomes the standby of the other site."};
+
+static const char *const choices[SITE_ROLES] = {
+    [SITE_ACTIVE] = "is active; it allows move",
+    [SITE_CLOSING] = "is closing for a move; it allows move and cancel",
+    [SITE_OFFERED] =
+        "has closed for a move; it allows move, cancel and promote",
+    [SITE_RECALLING] = "is cancelling a move; it allows cancel and promote",
+    [SITE_STANDBY] = "is the standby; it allows promote. Type move and cancel "
+                     "at the other site",
+    [SITE_TAKING] = "is taking over; it allows promote",
+    [SITE_UNSURE] =
+        "has not heard from the other one since its outage; it allows open",
+    [SITE_DEPOSED] =
+        "has been replaced as the active site; it allows follow and promote"};
+
+/* Rounds down, because what is lost must be newer. The sites may be in different time zones. */
+static const char *add_time(json_t *result, const char *key, int64_t ms)
+{
+    time_t seconds = ms / 1000;
+    struct tm parts;
+    char text[40];
+
+    if (ms <= 0 || localtime_r(&seconds, &parts) == NULL)
+        return "unknown";
+    strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S %z", &parts);
+    tree_string(result, key, text);
+    return tree_get_text(result, key);
+}
+
+static void check_move(const struct site_plan *plan, json_t *result)
+{
+    const char *name = plan->group->name;
+    const struct site_lag *lag = &plan->sites.other.lag;
+
+    if (plan->sites.trouble[0] != '\0')
+        findings_add(result, SITES_NOT_FOLLOWING, name, plan->sites.trouble);
+    else if (!tree_has(plan->call, "agent"))
+        findings_add(result, SITES_SILENT, name,
+                     tree_get_text(plan->call, "host"),
+                     tree_get_text(plan->call, "error"));
+    else if (!plan->accepts_lag &&
+             (lag->ms > MOVE_LAG_MS || lag->bytes > MOVE_LAG_BYTES))
+        findings_add(result, SITES_LAGS, name, RULES_NUMBER(MOVE_LAG_MS / 1000),
+                     RULES_NUMBER(MOVE_LAG_BYTES >> 20), name);
+}
+
+static void check_promote(const struct site_plan *plan, json_t *result)
+{
+    const char *name = plan->group->name,
+               *host = tree_get_text(plan->call, "host");
+    const struct sites *sites = &plan->sites;
+    bool answers = tree_has(plan->call, "agent"),
+         standby = site_is_standby(&plan->record);
+
+    if (answers && sites->other.role == SITE_ACTIVE && sites->other.sound) {
+        findings_add(result, SITES_OTHER_ACTIVE, name, host, name);
+        return;
+    }
+    if (standby && (!sites->reported || sites->own.position.count == 0)) {
+        findings_add(result, SITES_NO_DATA, name, name);
+        return;
+    }
+    const char *contact =
+        add_time(result, "last_contact", (int64_t)sites->other.at_ms);
+    if (standby)
+        findings_add(
+            result, SITES_LOSS, name,
+            add_time(result, "newest_commit", sites->own.lag.commit_ms),
+            contact);
+    else
+        findings_add(result, SITES_LOSS_CLOSED, name, contact);
+    findings_add(result, SITES_MUST_BE_OFF, name);
+    if (answers)
+        findings_add(result, SITES_STILL_ANSWERS, name, host);
+}
+
+bool site_plan_make(const struct site_plan *plan, json_t *result)
+{
+    const struct group *group = plan->group;
+    const struct record_site *site = &plan->record.site;
+    struct record next = plan->record;
+    enum site_answer answer = site_order(&next, plan->order, NULL);
+
+    tree_string(result, "summary",
+                answer != SITE_ALREADY ? summaries[plan->order]
+                : site->role == SITE_STANDBY
+                    ? "This site is the standby already. To make it the active "
+                      "one, type hotwarm site move at the other site."
+                : site->role == SITE_ACTIVE
+                    ? "This site is the active one already."
+                    : "That is under way already.");
+    if (site->epoch == 0 || !tree_has(result, "site_role"))
+        findings_add(result, SITES_NONE, group->name);
+    else if (answer == SITE_REFUSED)
+        findings_add(result, SITES_WRONG_ROLE, group->name,
+                     choices[site->role]);
+    else if (answer == SITE_ALREADY)
+        return false;
+    else if (!cluster_is_managed(group->cluster, group->resource))
+        findings_add(result, SITES_UNMANAGED, group->name);
+    else if (plan->order == SITE_ORDER_MOVE)
+        check_move(plan, result);
+    else if (plan->order == SITE_ORDER_PROMOTE)
+        check_promote(plan, result);
+    else if (plan->order == SITE_ORDER_OPEN)
+        findings_add(
+            result, SITES_MAY_BE_PROMOTED, group->name,
+            add_time(result, "last_contact", (int64_t)plan->sites.other.at_ms));
+    else if (plan->order == SITE_ORDER_FOLLOW)
+        findings_add(result, SITES_SET_ASIDE, group->name);
+    return true;
+}

@@ -1,0 +1,26 @@
+/* site_plan: what an action of `hotwarm site` will do, and what prevents it.
+ *
+ * INVARIANTS (tests/tool/databases, tests/cluster/sites)
+ *   No site closes for a move unless the other one follows, and answers now. None is promoted while
+ *   the other one answers and takes writes.
+ */
+#ifndef HOTWARM_SITE_SITE_PLAN_H
+#define HOTWARM_SITE_SITE_PLAN_H
+
+#include "tools/facts/group.h"
+#include "tools/facts/sites.h"
+
+struct site_plan {
+    const struct group *group;
+    enum site_order order;
+    bool accepts_lag;
+    const json_t *call; /* the last of sites_call */
+    struct record record;
+    struct sites sites;
+};
+
+/* Adds the summary and the findings to `result` (schemas/api/site.rng). Returns whether the record has
+ * to change. An error among the findings forbids that. */
+bool site_plan_make(const struct site_plan *plan, json_t *result);
+
+#endif
