@@ -259,6 +259,7 @@ cluster_files = \
 	tests/cluster/lib/procedure \
 	tests/cluster/lib/scenarios \
 	tests/cluster/lib/service \
+	tests/cluster/lib/sites \
 	tests/cluster/lib/tool \
 	tests/cluster/lib/turns \
 	tests/cluster/mariadb-rejoin \
@@ -286,6 +287,7 @@ cluster_files = \
 	tests/cluster/setup \
 	tests/cluster/networks \
 	tests/cluster/shapes \
+	tests/cluster/sites \
 	tests/cluster/slots \
 	tests/cluster/suite \
 	tests/cluster/tools/database-table \
@@ -337,6 +339,7 @@ EXTRA_DIST += \
 	tests/bench/plot \
 	tests/bench/profile \
 	tests/bench/rounds \
+	tests/bench/sites \
 	tests/bench/size \
 	tests/bench/size-nodes \
 	tests/check \
@@ -347,6 +350,7 @@ EXTRA_DIST += \
 	tests/demo \
 	tests/demo-adoption \
 	tests/demo-databases \
+	tests/demo-sites \
 	examples/ansible/README.md \
 	examples/ansible/cluster.yml \
 	examples/ansible/database.yml \
