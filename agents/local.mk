@@ -12,6 +12,7 @@ include $(top_srcdir)/agents/database/kinds.mk
 # What the agents of databases store in a replica group; the tool reads it, too.
 noinst_LIBRARIES += librecord.a
 librecord_a_SOURCES = agents/database/flow/keys.h \
+	agents/database/site/link_secret.c agents/database/site/link_secret.h \
 	agents/database/rules/compat.c agents/database/rules/compat.h \
 	agents/database/rules/health.c agents/database/rules/health.h \
 	agents/database/report/inventory.c agents/database/report/inventory.h \
@@ -126,6 +127,10 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/routing/http_source.c agents/database/routing/http_source.h \
 	agents/database/routing/role_command.c agents/database/routing/role_command.h \
 	agents/database/routing/http_facts.h \
+	agents/database/site/link.c agents/database/site/link.h \
+	agents/database/site/link_answer.c agents/database/site/link_answer.h \
+	agents/database/site/link_keeper.c agents/database/site/link_keeper.h \
+	agents/database/site/link_protocol.h \
 	agents/replica/arguments.c agents/replica/arguments.h \
 	agents/replica/preferred.c agents/replica/preferred.h \
 	agents/replica/replica.c \
@@ -172,6 +177,16 @@ libpaths_a_CPPFLAGS = $(AM_CPPFLAGS) -DHOTWARM_LIBEXECDIR='"$(pkglibexecdir)"'
 agents_agent_SOURCES = agents/main.c
 agents_agent_LDADD = $(agent_libs) libpaths.a
 agents_agent_LDFLAGS = $(AM_LDFLAGS) -Wl,--as-needed
+
+# Between two sites.
+agent_PROGRAMS += hotwarm-link
+hotwarm_link_SOURCES = \
+	agents/database/site/gateway/channel.c agents/database/site/gateway/channel.h \
+	agents/database/site/gateway/dialer.c agents/database/site/gateway/dialer.h \
+	agents/database/site/gateway/gateway.c agents/database/site/gateway/gateway.h \
+	agents/database/site/gateway/hotwarm_link.c
+hotwarm_link_LDADD = $(agent_libs) $(OPENSSL_LIBS)
+hotwarm_link_LDFLAGS = $(AM_LDFLAGS) -Wl,--as-needed
 
 # Their manual pages come from the same tables as their metadata.
 agent_manuals = $(agent_names:%=ocf_hotwarm_%.7)

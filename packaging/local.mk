@@ -17,6 +17,7 @@ pacemakerunitdir = $(prefix)/lib/systemd/system/pacemaker.service.d
 dist_firewalld_DATA = \
 	packaging/system/firewalld/hotwarm.xml \
 	packaging/system/firewalld/hotwarm-http.xml \
+	packaging/system/firewalld/hotwarm-site.xml \
 	packaging/system/firewalld/hotwarm-mysql.xml \
 	packaging/system/firewalld/hotwarm-pgsql.xml \
 	packaging/system/firewalld/hotwarm-redis.xml

@@ -358,6 +358,10 @@ void database_opened(const struct database *database);
 /* The address at which to connect to the node now (route.h); its name if it has none. */
 const char *database_address(const struct database *database, const char *node);
 
+/* The port at that address: `usual`, except for SITE_NODE. */
+unsigned database_port(const struct database *database, const char *node,
+                       unsigned usual);
+
 /* The node that has this address on any link; the address if there is none. */
 const char *database_node(const struct database *database, const char *address);
 

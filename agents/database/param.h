@@ -8,6 +8,7 @@
 #include "agents/common/names.h"
 #include "agents/common/nodes.h"
 #include "agents/database/rules/node_list.h"
+#include "agents/database/site/link.h"
 #include "lib/lease_limits.h"
 #include "lib/ocf.h"
 
@@ -30,6 +31,10 @@ enum database_param {
     DATABASE_PAUSE,
     DATABASE_RESUME,
     DATABASE_POOLER_TIMEOUT,
+    DATABASE_SITE_NODES,
+    DATABASE_SITE_SECRET,
+    DATABASE_SITE_PORT,
+    DATABASE_SITE_STANDBY,
     DATABASE_PARAMS
 };
 

@@ -24,6 +24,8 @@
 #include "agents/database/routing/http_check.h"
 #include "agents/database/routing/http_source.h"
 #include "agents/database/routing/role_command.h"
+#include "agents/database/site/link_answer.h"
+#include "agents/database/site/link_keeper.h"
 #include "agents/database/support/unit.h"
 #include "agents/vip/keeper.h"
 
@@ -44,6 +46,7 @@ static void tend_residents(const struct ocf *ocf, bool changed)
     if (program.state != PROGRAM_STOPPED && action_is_pacemakers()) {
         pulse_tend(ocf);
         http_check_tend(ocf);
+        link_keeper_tend(ocf);
         role_command_tend(ocf);
     }
 }
@@ -61,8 +64,14 @@ static int reload_agent(struct ocf *ocf)
 static int validate_all(struct ocf *ocf)
 {
     const struct database_kind *kind = ocf_kind(ocf);
+    char unused[2];
 
-    return ocf_level(ocf) < 10 ? OCF_SUCCESS : kind->check(ocf);
+    if (ocf_level(ocf) < 10)
+        return OCF_SUCCESS;
+    if (ocf_given(ocf, DATABASE_SITE_SECRET) &&
+        !link_password(ocf, unused, sizeof unused))
+        return OCF_ERR_INSTALLED;
+    return kind->check(ocf);
 }
 
 static bool is_running(int code)
@@ -85,6 +94,7 @@ static int change(struct ocf *ocf, int (*run)(struct ocf *ocf))
     code = run(ocf);
     if (run == lifecycle_stop) {
         pulse_end(ocf);
+        link_keeper_end(ocf);
         followers_forget_links(ocf);
     }
     if (run == lifecycle_stop && code == OCF_SUCCESS)
@@ -256,6 +266,14 @@ const struct ocf_action database_actions[DATABASE_ACTIONS] = {
      .run = http_source_run,
      .internal = true,
      .timeout_s = 20},
+    {.name = "site-link",
+     .run = link_keeper_run,
+     .internal = true,
+     .timeout_s = 20},
+    {.name = "site-answer",
+     .run = link_answer_run,
+     .internal = true,
+     .timeout_s = 120},
     {.name = "role-command",
      .run = role_command_run,
      .internal = true,

@@ -17,6 +17,7 @@
 #include "agents/database/handback/handback_service.h"
 #include "agents/database/pulse/pulse.h"
 #include "agents/database/routing/http_check.h"
+#include "agents/database/site/link_keeper.h"
 #include "agents/database/support/cluster_secret.h"
 
 enum {
@@ -327,6 +328,7 @@ static int convert(struct handback_node *node)
 
     handback_node_hold(ocf);
     http_check_end(ocf);
+    link_keeper_end(ocf);
     return program_stop(ocf) != OCF_SUCCESS ||
            await(node, require_unlocked) != 0 || halt_find_unmanaged(ocf) ||
            call(node, driver->convert) != 0 ||

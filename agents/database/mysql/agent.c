@@ -42,7 +42,7 @@ static const char *clash(const struct ocf *ocf, size_t *param)
     const char *why = pooler_clash(ocf, param);
     char too_old[LAUNCH_LINE_MAX];
 
-    if (why != NULL)
+    if (why != NULL || (why = link_clash(ocf, param)) != NULL)
         return why;
     *param = in_place ? MYSQL_COPY_IN_PLACE : MYSQL_COPY_COMMAND;
     if ((in_place || *ocf_text(ocf, MYSQL_COPY_COMMAND) != '\0') &&
@@ -92,12 +92,13 @@ static unsigned port(void *context)
     return (unsigned)ocf_number(session->ocf, MYSQL_REPLICATION_PORT);
 }
 
-/* MySQL clones over the server's port. */
+/* MySQL clones over the server's port. The link asks before there is a connection. */
 static unsigned copy_port(void *context)
 {
     const struct mysql_session *session = context;
 
-    return session->conn != NULL && mysql_conn_is_mariadb(session->conn)
+    return (session->conn != NULL ? mysql_conn_is_mariadb(session->conn)
+                                  : link_is_set(session->ocf))
                ? (unsigned)ocf_number(session->ocf, MYSQL_COPY_PORT)
                : 0;
 }

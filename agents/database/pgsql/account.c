@@ -63,6 +63,8 @@ static const char *is_inherited(const struct pgsql_paths *paths,
 
 static bool read_secret(const struct ocf *ocf, char secret[SECRET_BYTES])
 {
+    if (link_is_set(ocf))
+        return link_password(ocf, secret, SECRET_BYTES);
     if (cluster_secret(secret, SECRET_BYTES))
         return true;
     return OCF_FAIL(
@@ -127,7 +129,8 @@ void pgsql_account_apply_key(const struct pgsql_paths *paths,
 {
     char id[CLUSTER_SECRET_ID_BYTES];
 
-    if (!cluster_secret_identify(id) ||
+    if (!(link_is_set(paths->ocf) ? link_secret_identify(paths->ocf, id)
+                                  : cluster_secret_identify(id)) ||
         (pgsql_paths_is(paths, PGSQL_FILE("key"), id) &&
          (primary == NULL || !password_was_changed(paths, primary))) ||
         pgsql_account_write_password(paths) != OCF_SUCCESS)

@@ -18,7 +18,7 @@ enum {
 
 static const char hba_file[] = "hotwarm.hba";
 
-/* Makes "TYPE ROLE ADDRESS...". False if the nodes are unknown. */
+/* Makes "TYPE ROLE [site=ADDRESS] ADDRESS...". False if the nodes are unknown. */
 static bool list_peers(const struct ocf *ocf, bool tls, char peers[PEERS_BYTES])
 {
     static struct nodes nodes;
@@ -29,6 +29,9 @@ static bool list_peers(const struct ocf *ocf, bool tls, char peers[PEERS_BYTES])
     len =
         (size_t)snprintf(peers, PEERS_BYTES, "%s %s", tls ? "hostssl" : "host",
                          ocf_text(ocf, PGSQL_REPUSER));
+    if (link_is_set(ocf))
+        len += (size_t)snprintf(peers + len, PEERS_BYTES - len,
+                                " site=" LINK_SOURCE);
     if (nodes_read_links(paths_corosync_conf(),
                          ocf_text(ocf, DATABASE_ADDRESSES), &nodes) != 0)
         return false;

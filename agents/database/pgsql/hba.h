@@ -7,7 +7,7 @@
  *
  * INVARIANTS (tests/ocf/run-pgsql-settings)
  *   The replication role logs in only from the addresses of the cluster's nodes, and with TLS
- *   if the server has it, unless pg_hba.conf names that role.
+ *   if the server has it, unless pg_hba.conf names that role. The other site logs in only as that role.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_PGSQL_HBA_H
 #define HOTWARM_AGENTS_DATABASE_PGSQL_HBA_H

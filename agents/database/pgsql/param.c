@@ -181,7 +181,8 @@ const char *pgsql_param_clash(const struct ocf *ocf, size_t *param)
 {
     const char *why = pooler_clash(ocf, param);
 
-    if (why != NULL || pgsql_param_is_sync(ocf))
+    if (why != NULL || (why = link_clash(ocf, param)) != NULL ||
+        pgsql_param_is_sync(ocf))
         return why;
     *param = DATABASE_STRICT;
     if (ocf_number(ocf, DATABASE_STRICT) != 0)

@@ -81,6 +81,15 @@ static void name_unit(const struct ocf *ocf, struct unit *unit)
                  (int)(strlen(dash) - strlen("-.conf")), dash + 1);
 }
 
+static const char *clash(const struct ocf *ocf, size_t *param)
+{
+    *param = link_is_set(ocf) ? DATABASE_SITE_NODES : DATABASE_SITE_STANDBY;
+    return link_is_set(ocf) || ocf_number(ocf, DATABASE_SITE_STANDBY) != 0
+               ? "Redis cannot have a second site; only PostgreSQL, MariaDB "
+                 "and MySQL can"
+               : pooler_clash(ocf, param);
+}
+
 static const struct database_kind kind = {.driver = &redis_driver,
                                           .handback = &redis_handback,
                                           .missing_package = missing_package,
@@ -115,7 +124,7 @@ const struct ocf_agent agents_redis = {
                 "the replication position of each node.",
     .params = redis_param_table,
     .param_count = REDIS_PARAMS,
-    .clash = pooler_clash,
+    .clash = clash,
     .stalls = database_stalls,
     .actions = database_actions,
     .action_count = DATABASE_ACTIONS,

@@ -48,7 +48,17 @@ const char *database_address(const struct database *database, const char *node)
 {
     size_t place = choose(database, node);
 
+    if (strcmp(node, SITE_NODE) == 0)
+        return LINK_TO_SERVER;
     return place < NODES_MAX ? database->links.list[place].address : node;
+}
+
+unsigned database_port(const struct database *database, const char *node,
+                       unsigned usual)
+{
+    return strcmp(node, SITE_NODE) == 0
+               ? (unsigned)ocf_number(database->ocf, DATABASE_SITE_PORT)
+               : usual;
 }
 
 /* A server prints the addresses of its clients as numbers, in its own spelling. */
@@ -58,6 +68,8 @@ const char *database_node(const struct database *database, const char *address)
     const uint64_t until_ms = ocf_now_ms() + KNOCK_RESOLVE_MS;
     char number[RESOLVER_LIST_BYTES], list[RESOLVER_LIST_BYTES];
 
+    if (strcmp(address, LINK_TO_SERVER) == 0)
+        return SITE_NODE;
     for (size_t i = 0; i < links->count; i++) {
         if (strcmp(links->list[i].address, address) == 0)
             return links->list[i].name;

@@ -32,6 +32,11 @@
  *   role.callback     role_command   all parameters; likewise
  *   role.done         role_command   a note: which call has succeeded; until the next begins
  *   role.failure      role_command   a note: why a call has failed; until one succeeds
+ *   site.wanted       link_keeper    a note: what hotwarm-site runs with; until a stop
+ *   site.callback     link_keeper    all parameters; likewise
+ *   site.failure      link_keeper    a note: why hotwarm-link does not run; until it does
+ *   site.ticket       link_answer    a note: which copy the other site was last sent
+ *   site.sock         hotwarm-link   takes questions for the other site; until a stop
  *   unit              unit           the server's systemd unit; while the server runs
  *   unit.checked      unit           when its stand-in was last checked; until that is due again
  *
@@ -45,6 +50,7 @@
  *   hand-back.lock    the worker of `hotwarm leave`
  *   pooler.N.lock     a command for the Nth pooler
  *   http.lock         hotwarm-check
+ *   site.lock         hotwarm-site
  *   role.lock         the process that runs role_command
  *
  * NOT HERE

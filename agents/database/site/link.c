@@ -1,0 +1,145 @@
+#include "agents/database/site/link.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "agents/database/param.h"
+#include "agents/database/site/link_secret.h"
+#include "agents/database/support/run_dir.h"
+#include "agents/vip/ip.h"
+
+bool link_is_set(const struct ocf *ocf)
+{
+    return ocf_given(ocf, DATABASE_SITE_NODES);
+}
+
+bool link_are_hosts(const char *text)
+{
+    size_t count = 0;
+
+    while (*(text += strspn(text, NODE_LIST_SEPARATORS)) != '\0') {
+        const size_t len = strcspn(text, NODE_LIST_SEPARATORS);
+        char host[NODES_NAME_BYTES];
+        struct ip ip;
+
+        snprintf(host, sizeof host, "%.*s", (int)len, text);
+        text += len;
+        if (++count > LINK_NODES || len >= sizeof host ||
+            !node_list_is_list(host) || node_list_has(text, host) ||
+            (strchr(host, ':') != NULL && !ip_parse(host, &ip)))
+            return false;
+    }
+    return count > 0;
+}
+
+const char *link_clash(const struct ocf *ocf, size_t *param)
+{
+    *param = DATABASE_SITE_NODES;
+    return link_is_set(ocf) && !ocf_given(ocf, DATABASE_SITE_SECRET) &&
+                   strcmp(ocf_action_name(ocf), "validate-all") == 0
+               ? "needs site_secret_file"
+               : NULL;
+}
+
+/* --- the secret --- */
+
+bool link_password(const struct ocf *ocf, char *text, size_t size)
+{
+    char why[RUN_DIR_NOTE_BYTES];
+    struct secret secret;
+    bool made;
+
+    text[0] = '\0';
+    if (!link_secret_read(ocf_text(ocf, DATABASE_SITE_SECRET), &secret, why,
+                          sizeof why))
+        return OCF_FAIL(ocf, false, "%s", why);
+    secret.bytes[SECRET_MAX - 1] = '\0';
+    made = cluster_secret_hash((const char *)secret.bytes, "$6$hotwarm.site$",
+                               text, size);
+    secret_wipe(&secret);
+    return made || OCF_FAIL(ocf, false, "crypt(3) does not offer SHA-512");
+}
+
+bool link_secret_identify(const struct ocf *ocf,
+                          char id[CLUSTER_SECRET_ID_BYTES])
+{
+    struct stat file;
+
+    id[0] = '\0';
+    if (stat(ocf_text(ocf, DATABASE_SITE_SECRET), &file) != 0)
+        return false;
+    snprintf(id, CLUSTER_SECRET_ID_BYTES, "%ju %jd.%09ld",
+             (uintmax_t)file.st_ino, (intmax_t)file.st_ctim.tv_sec,
+             file.st_ctim.tv_nsec);
+    return true;
+}
+
+/* --- questions --- */
+
+static int fail(int error, const char *text, char why[LINK_WHY_BYTES])
+{
+    snprintf(why, LINK_WHY_BYTES, "%.*s", LINK_WHY_BYTES - 1, text);
+    ocf_one_line(why, LINK_WHY_BYTES - 1);
+    return error;
+}
+
+static int await_answer(int fd, char *answer, size_t size, uint64_t until_ms,
+                        char why[LINK_WHY_BYTES])
+{
+    char text[LINK_TEXT_BYTES];
+    size_t len = 0;
+
+    while (len < 2 || text[len - 1] != '\0') {
+        const ssize_t got = read(fd, text + len, sizeof text - len);
+        const uint64_t now_ms = ocf_now_ms();
+
+        if (got > 0)
+            len += (size_t)got;
+        else if (got == 0 || errno != EAGAIN)
+            return fail(ECONNRESET,
+                        "the connection has ended without an answer", why);
+        else if (now_ms >= until_ms)
+            return fail(ETIMEDOUT, "no answer in time", why);
+        else
+            poll(&(struct pollfd){fd, POLLIN, 0}, 1, (int)(until_ms - now_ms));
+    }
+    if (text[0] != LINK_ANSWERED)
+        return fail(EHOSTUNREACH, text + 1, why);
+    if (len - 1 > size)
+        return fail(EMSGSIZE, "the answer is too long", why);
+    memcpy(answer, text + 1, len - 1);
+    return 0;
+}
+
+int link_ask(const struct ocf *ocf, const char *question, char *answer,
+             size_t size, uint64_t until_ms, char why[LINK_WHY_BYTES])
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    const int fd =
+        socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    char path[PATH_MAX], note[RUN_DIR_NOTE_BYTES];
+    int error;
+
+    answer[0] = why[0] = '\0';
+    if (fd < 0)
+        return fail(errno, "cannot create a socket", why);
+    snprintf(address.sun_path, sizeof address.sun_path, "%.107s",
+             run_dir_path(ocf, LINK_SOCKET, path));
+    if (connect(fd, (struct sockaddr *)&address, sizeof address) == 0) {
+        /* It fits into the socket's buffer. A refusal may have come already. */
+        send(fd, question, strlen(question) + 1, MSG_NOSIGNAL);
+        error = await_answer(fd, answer, size, until_ms, why);
+    } else {
+        error = fail(ENOTCONN,
+                     *run_dir_read_note(ocf, LINK_FAILURE, note) != '\0'
+                         ? note
+                         : "hotwarm-link does not run on this node",
+                     why);
+    }
+    close(fd);
+    return error;
+}

@@ -1,0 +1,51 @@
+/* link: how an action reaches the other site.
+ *
+ * WHAT
+ *   While site_nodes is set, each node runs hotwarm-link (link_keeper.h). All traffic between the
+ *   sites passes through it, on site_port:
+ *
+ *      server --TCP--.                                    .--TCP--> server, or its copy_port
+ *                     hotwarm-link ==TLS==> hotwarm-link
+ *      link_ask -----'                                    '--> hotwarm-site --> link_answer.h
+ *
+ *   It goes to the other site's leader, which is its promoted node. A tunnel ends when another
+ *   node becomes the leader. database_address and database_port of SITE_NODE lead to that node's
+ *   server, which sees LINK_SOURCE.
+ *
+ *   Connections are made in advance. So a question takes one round trip, and a tunnel only those
+ *   of the server's own protocol.
+ */
+#ifndef HOTWARM_AGENTS_DATABASE_SITE_LINK_H
+#define HOTWARM_AGENTS_DATABASE_SITE_LINK_H
+
+#include "agents/database/site/link_protocol.h"
+#include "agents/database/support/cluster_secret.h"
+#include "lib/ocf.h"
+
+/* A note in the run directory: why the link does not run. */
+#define LINK_FAILURE "site.failure"
+
+/* There too: the parameters of the last action (callback.h). */
+#define LINK_CALLBACK "site.callback"
+
+#define LINK_ASK_COPY "copy "
+
+bool link_is_set(const struct ocf *ocf);
+
+/* For the parameter site_nodes, and for ocf_agent.clash. Only validate-all refuses that. */
+bool link_are_hosts(const char *text);
+const char *link_clash(const struct ocf *ocf, size_t *param);
+
+/* A password that both sites know, as cluster_secret makes it. False, with a reason. */
+bool link_password(const struct ocf *ocf, char *text, size_t size);
+
+/* A text that changes with the secret's file. False, and "": that is missing. */
+bool link_secret_identify(const struct ocf *ocf,
+                          char id[CLUSTER_SECRET_ID_BYTES]);
+
+/* Asks the leader, or any node if there is none. 0; or errno and `why`, and that node may still act
+ * on the question. A site that is known to be silent fails at once. */
+int link_ask(const struct ocf *ocf, const char *question, char *answer,
+             size_t size, uint64_t until_ms, char why[LINK_WHY_BYTES]);
+
+#endif

@@ -1,0 +1,14 @@
+/* link_secret: the file with the secret that two sites share. */
+#ifndef HOTWARM_AGENTS_DATABASE_SITE_LINK_SECRET_H
+#define HOTWARM_AGENTS_DATABASE_SITE_LINK_SECRET_H
+
+#include "lib/secret.h"
+
+/* Whoever records a handshake can try secrets without asking anybody. */
+enum { LINK_SECRET_MIN = 32 };
+
+/* As lib/secret.h reads a password. False: `why` names the file and the fault. */
+bool link_secret_read(const char *path, struct secret *secret, char *why,
+                      size_t size);
+
+#endif
