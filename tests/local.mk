@@ -55,6 +55,7 @@ long_tests = \
 	tests/ocf/run-mysql-lockout \
 	tests/ocf/run-mysql-rebuild \
 	tests/ocf/run-mysql-rejoin \
+	tests/ocf/run-mysql-sites \
 	tests/ocf/run-mysql-takeover \
 	tests/ocf/run-pgsql-pgbackrest \
 	tests/ocf/run-pgsql-slots
@@ -305,7 +306,7 @@ EXTRA_DIST += \
 	$(database_tests) tests/database/address_model.c tests/database/mutants $(long_tests) tests/ocf/measure-pgsql-rewind \
 	$(lab_files) $(cluster_files) $(cluster_tests) \
 	$(ocf_scripts) tests/ocf/backlog tests/ocf/database tests/ocf/leave tests/ocf/mysql tests/ocf/application.py tests/ocf/own-network tests/ocf/pgsql tests/ocf/pgsql-pair tests/ocf/redis tests/ocf/table tests/ocf/with-daemon \
-	tests/ocf/outside tests/ocf/watch-directory \
+	tests/ocf/outside tests/ocf/sites tests/ocf/watch-directory \
 	$(supervise_tests) tests/supervise/cases tests/supervise/no-init tests/supervise/tool \
 	tests/supervise/watcher \
 	$(daemon_tests) tests/daemon/intruder.c tests/daemon/stored \

@@ -15,9 +15,14 @@
 #include "lib/buf.h"
 
 #define CLONE_USER "%.75s_copy"
+#define SITE_USER "'" MYSQL_SITE_USER "'"
+#define SITE_HOST "'" LINK_SOURCE "'"
 #define OPTIONS "WITH MAX_UPDATES_PER_HOUR " MYSQL_MARK " PASSWORD EXPIRE NEVER"
 
-enum { DONOR_MS = 3000, STAMP_BYTES = NODES_MAX * NODES_NAME_BYTES + 64 };
+enum {
+    DONOR_MS = 3000,
+    STAMP_BYTES = NODES_MAX * NODES_NAME_BYTES + 64 + CLUSTER_SECRET_ID_BYTES
+};
 
 /* In the run directory: what the accounts were last created from. */
 static const char STAMP[] = "accounts";
@@ -67,6 +72,42 @@ const char *mysql_account_password(const struct ocf *ocf,
     return quoted;
 }
 
+static bool find_password_at(const struct ocf *ocf, const char *node,
+                             char text[MYSQL_PASSWORD_BYTES])
+{
+    return strcmp(node, SITE_NODE) == 0
+               ? link_password(ocf, text, MYSQL_PASSWORD_BYTES)
+               : find_password(ocf, text);
+}
+
+static unsigned port_at(const struct database *database, const char *node)
+{
+    return database_port(
+        database, node,
+        (unsigned)ocf_number(database->ocf, MYSQL_REPLICATION_PORT));
+}
+
+bool mysql_account_login_at(const struct database *database,
+                            struct mysql_conn *conn, const char *node,
+                            struct mysql_account_login *login)
+{
+    const struct ocf *ocf = database->ocf;
+    char password[MYSQL_PASSWORD_BYTES];
+
+    if (!find_password_at(ocf, node, password))
+        return false;
+    *login = (struct mysql_account_login){
+        .host = database_address(database, node),
+        .port = port_at(database, node),
+        .user = mysql_account_user(ocf, conn),
+        .clone_user = mysql_account_clone_user(ocf, conn),
+        .password = mysql_conn_quote(conn, password)};
+    explicit_bzero(password, sizeof password);
+    if (strcmp(node, SITE_NODE) == 0)
+        login->user = login->clone_user = SITE_USER;
+    return true;
+}
+
 struct mysql_conn *mysql_account_open_donor(const struct database *database,
                                             const char *donor)
 {
@@ -74,8 +115,8 @@ struct mysql_conn *mysql_account_open_donor(const struct database *database,
     struct mysql_conn_target target = {
         .remote = true,
         .host = database_address(database, donor),
-        .port = (unsigned)ocf_number(database->ocf, MYSQL_REPLICATION_PORT),
-        .user = user,
+        .port = port_at(database, donor),
+        .user = strcmp(donor, SITE_NODE) == 0 ? MYSQL_SITE_USER : user,
         .password = password,
         .tls = true,
         .deadline_ms = budget_within_ms(database, BUDGET_QUICK, DONOR_MS)};
@@ -84,7 +125,7 @@ struct mysql_conn *mysql_account_open_donor(const struct database *database,
 
     snprintf(user, sizeof user, CLONE_USER,
              ocf_text(database->ocf, MYSQL_REPLICATION_USER));
-    if (find_password(database->ocf, password)) {
+    if (find_password_at(database->ocf, donor, password)) {
         conn = mysql_conn_open(&target, &failure);
         target.tls = false;
         if (conn == NULL)
@@ -266,6 +307,33 @@ static int create(const struct database *database, struct mysql_conn *conn,
                     mysql_conn_error(conn));
 }
 
+/* Without the secret the link does not run, and says why. That must not stop this site. */
+static int admit_site(const struct ocf *ocf, struct mysql_conn *conn)
+{
+    const struct mysql_dialect *dialect = mysql_dialect_of(conn);
+    char password[MYSQL_PASSWORD_BYTES];
+    bool ok;
+
+    if (link_is_set(ocf) && link_password(ocf, password, sizeof password)) {
+        ok = mysql_dialect_exec(conn, dialect->unlock) &&
+             define(conn, SITE_USER, SITE_HOST, password) &&
+             mysql_conn_exec(
+                 conn,
+                 "GRANT REPLICATION SLAVE, REPLICATION CLIENT%s%s ON *.* "
+                 "TO " SITE_USER "@" SITE_HOST,
+                 dialect->clone_grants != NULL ? ", " : "",
+                 dialect->clone_grants != NULL ? dialect->clone_grants : "");
+        ok = mysql_dialect_exec(conn, dialect->lock) && ok;
+    } else {
+        ok = mysql_account_drop(conn, "user=" SITE_USER
+                                      " AND max_updates=" MYSQL_MARK);
+    }
+    explicit_bzero(password, sizeof password);
+    return ok ? 0
+              : OCF_FAIL(ocf, 1, "cannot update the account " SITE_USER ": %s",
+                         mysql_conn_error(conn));
+}
+
 bool mysql_account_is_inherited(const struct ocf *ocf, struct mysql_conn *conn)
 {
     char joined[8];
@@ -306,6 +374,8 @@ static void make_stamp(const struct database *database, char stamp[STAMP_BYTES])
     for (size_t i = 0; i < database->links.count; i++)
         len += (size_t)snprintf(stamp + len, STAMP_BYTES - len, " %s",
                                 database->links.list[i].address);
+    if (link_is_set(ocf))
+        link_secret_identify(ocf, stamp + len);
 }
 
 int mysql_account_create(const struct database *database,
@@ -328,6 +398,7 @@ int mysql_account_create(const struct database *database,
          (grants != NULL &&
           create(database, conn, mysql_account_clone_user(ocf, conn), password,
                  grants, inherited) != 0) ||
+         admit_site(ocf, conn) != 0 ||
          mysql_paths_write(ocf, MYSQL_IN_RUN, STAMP, stamp) != 0;
     explicit_bzero(password, sizeof password);
     return rc;

@@ -4,6 +4,7 @@
  *   Standbys log in as `replication_user`. By default its password is derived from
  *   Corosync's key, which all nodes share and only root can read. Each node creates the
  *   account locally, without writing to the binary log: once for each node's address (hosts.h).
+ *   The other site has an account of its own, whose password is derived from the sites' secret.
  *
  * INVARIANTS (tests/ocf/run-mysql-adoption)
  *   An account that the agent did not create is never changed or dropped.
@@ -18,6 +19,8 @@
  * (lockout.h), MAX_UPDATES_PER_HOUR on the others. */
 #define MYSQL_MARK "1000000007"
 
+#define MYSQL_SITE_USER "hotwarm.site"
+
 /* The quoted name of the replication account. */
 const char *mysql_account_user(const struct ocf *ocf, struct mysql_conn *conn);
 
@@ -29,6 +32,17 @@ const char *mysql_account_clone_user(const struct ocf *ocf,
 /* The quoted password of both accounts; or NULL, with a reason. */
 const char *mysql_account_password(const struct ocf *ocf,
                                    struct mysql_conn *conn);
+
+/* How this node logs in at another one. Only `host` is not quoted. */
+struct mysql_account_login {
+    const char *host, *user, *clone_user, *password;
+    unsigned port;
+};
+
+/* False, with a reason. */
+bool mysql_account_login_at(const struct database *database,
+                            struct mysql_conn *conn, const char *node,
+                            struct mysql_account_login *login);
 
 /* Logs in to that node with the account for CLONE, within a few seconds. NULL on failure. */
 struct mysql_conn *mysql_account_open_donor(const struct database *database,

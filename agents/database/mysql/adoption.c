@@ -65,7 +65,7 @@ bool mysql_adoption_is_empty(const struct ocf *ocf, struct mysql_conn *conn)
                "('','root','mysql',"
                "'mariadb.sys','PUBLIC','mysql.sys','mysql.session',"
                "'mysql.infoschema','debian-sys-maint','" MYSQL_LOGIN_USER
-               "',%s,%s)) + "
+               "','" MYSQL_SITE_USER "',%s,%s)) + "
                "(SELECT COUNT(*) FROM information_schema.tables WHERE "
                "table_schema='test') + "
                "(SELECT COUNT(*) FROM information_schema.tables WHERE "
@@ -101,7 +101,10 @@ static bool write_as(struct mysql_conn *conn, unsigned server_id)
 
 static unsigned origin_id(const struct database *database)
 {
-    return MYSQL_GTID_ORIGIN_ID + MYSQL_GTID_NODE(database->self_id);
+    return MYSQL_GTID_ORIGIN_ID +
+           MYSQL_GTID_NODE(database->self_id,
+                           ocf_number(database->ocf, DATABASE_SITE_STANDBY) !=
+                               0);
 }
 
 bool mysql_adoption_set_apart(const struct database *database,

@@ -11,6 +11,7 @@ enum {
     TYPE_AT = 4,
     SERVER_AT = 5,
     LENGTH_AT = 9,
+    END_AT = 13,
     FLAGS_AT = 17,
     BODY_AT = 19,
     IN_USE = 1 /* in the flags of the first event: the file was not closed */
@@ -246,4 +247,28 @@ void mysql_binlog_scan_mysql(struct mysql_binlog *log, const char *uuid,
         if (log->tail > 0)
             log->irreversible = advance(&phase, event, length, uuid);
     }
+}
+
+/* --- both --- */
+
+/* A scan from the beginning would read up to a gigabyte. From the end, an event is recognized by its
+ * length and its end, which agree with its offset. */
+int64_t mysql_binlog_last_commit_ms(const struct mysql_binlog *log)
+{
+    static const unsigned char types[] = {XID, QUERY, COMPRESSED, MARIADB_GTID};
+    const size_t head = MAGIC_BYTES + event_length(log, MAGIC_BYTES);
+
+    if (!has_plain_magic(log) ||
+        (event_length(log, head) > 0 &&
+         log->bytes[head + TYPE_AT] == MARIADB_ENCRYPTION))
+        return -1;
+    for (size_t at = log->size - BODY_AT; at >= head; at--) {
+        const unsigned char *event = log->bytes + at;
+        const size_t length = event_length(log, at);
+
+        if (length > 0 && read32(event + END_AT) == (uint32_t)(at + length) &&
+            memchr(types, event[TYPE_AT], sizeof types) != NULL)
+            return (int64_t)read32(event) * 1000;
+    }
+    return 0;
 }

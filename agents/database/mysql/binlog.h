@@ -45,4 +45,8 @@ void mysql_binlog_scan_mariadb(struct mysql_binlog *log,
 void mysql_binlog_scan_mysql(struct mysql_binlog *log, const char *uuid,
                              uint64_t last);
 
+/* When the last statement of the last write began on its primary, in whole seconds, as milliseconds since
+ * 1970. 0: the file has no write. -1: it is encrypted. */
+int64_t mysql_binlog_last_commit_ms(const struct mysql_binlog *log);
+
 #endif

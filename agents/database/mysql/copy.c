@@ -18,6 +18,7 @@
 #include "agents/database/mysql/config.h"
 #include "agents/database/mysql/copy_input.h"
 #include "agents/database/mysql/disk_space.h"
+#include "agents/database/mysql/kept_writes.h"
 #include "agents/database/mysql/login.h"
 #include "agents/database/mysql/myisam.h"
 #include "agents/database/mysql/param.h"
@@ -25,6 +26,7 @@
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/source.h"
 #include "agents/database/mysql/user.h"
+#include "agents/database/support/budget.h"
 #include "agents/database/support/copy_job.h"
 #include "agents/database/support/durable.h"
 
@@ -274,6 +276,22 @@ static int steer(const struct mysql_session *session, const char *source,
            mysql_paths_write(ocf, MYSQL_IN_DATA, RATE, now) != 0;
 }
 
+/* The other site cannot read the record. It is asked until its offer has arrived. */
+static void pass_ticket(const struct database *database,
+                        const struct smallfile_dir *dir,
+                        char ticket[RECORD_TICKET_BYTES])
+{
+    char question[sizeof LINK_ASK_COPY + RECORD_TICKET_BYTES],
+        donor[RECORD_NAME_BYTES], why[LINK_WHY_BYTES];
+
+    snprintf(question, sizeof question, LINK_ASK_COPY "%s", ticket);
+    if (ticket[0] != '\0' && !smallfile_exists(dir, "offer") &&
+        link_ask(database->ocf, question, donor, sizeof donor,
+                 budget_end_ms(database, BUDGET_QUICK), why) != 0)
+        database_trouble(database, "cannot ask for the copy: %s", why);
+    ticket[0] = '\0';
+}
+
 int mysql_copy_receive(struct mysql_session *session, const char *donor,
                        char ticket[RECORD_TICKET_BYTES])
 {
@@ -288,7 +306,9 @@ int mysql_copy_receive(struct mysql_session *session, const char *donor,
     int rc = 0;
 
     mysql_paths_file(session->ocf, MYSQL_IN_DATA, MYSQL_COPY_DIRECTORY, path);
-    if (mysql_conn_is_mariadb(session->conn))
+    if (!smallfile_exists(&job.dir, "done") && !is_running(job.context))
+        rc = mysql_kept_writes_save(session);
+    if (rc == 0 && mysql_conn_is_mariadb(session->conn))
         rc = steer(session, donor, &job.dir);
     if (rc != 0)
         return rc;
@@ -305,6 +325,8 @@ int mysql_copy_receive(struct mysql_session *session, const char *donor,
     if (port[0] != '\0' &&
         smallfile_read_line(&job.dir, "key", text, sizeof text))
         snprintf(ticket, RECORD_TICKET_BYTES, "%s:%.40s", port, text);
+    if (strcmp(donor, SITE_NODE) == 0)
+        pass_ticket(session->database, &job.dir, ticket);
     return rc;
 }
 
@@ -417,14 +439,18 @@ int mysql_copy_send(const struct database *database, struct mysql_conn *conn,
     if (key == NULL || mysql_paths_share(ocf, KEY, key + 1) != 0 ||
         !mysql_conn_exec(conn, "SELECT @@gtid_binlog_state AS s"))
         return 1;
-    snprintf(port, sizeof port, "%.*s", (int)(key - ticket), ticket);
+    snprintf(
+        port, sizeof port, "%u",
+        database_port(database, node, (unsigned)strtoul(ticket, NULL, 10)));
     snprintf(state, sizeof state, "%s", mysql_conn_text(conn, "s"));
     mysql_paths_file(ocf, MYSQL_IN_RUN, MYSQL_LOGIN_OPTIONS, login);
     mysql_paths_file(ocf, MYSQL_IN_RUN, KEY, key_file);
     return run_script(ocf, "send",
                       ARGUMENTS(ocf_text(ocf, MYSQL_SOCKET),
-                                database_address(database, node), port,
-                                key_file, state, login,
+                                strcmp(node, SITE_NODE) == 0
+                                    ? LINK_TO_COPY
+                                    : database_address(database, node),
+                                port, key_file, state, login,
                                 ocf_text(ocf, MYSQL_CONFIG),
                                 mysql_paths_datadir(ocf),
                                 primary_runs(conn) ? "1" : "0")) != OCF_SUCCESS;

@@ -148,21 +148,20 @@ int mysql_copy_input_clone(const struct mysql_session *session,
 {
     const struct ocf *ocf = session->ocf;
     struct mysql_conn *conn = session->conn;
-    const char *address = database_address(session->database, donor);
-    const char *password = mysql_account_password(ocf, conn);
-    const int64_t port = ocf_number(ocf, MYSQL_REPLICATION_PORT);
+    struct mysql_account_login login;
     char path[MYSQL_PATH_BYTES];
     struct buf text = {0};
 
-    if (password == NULL || write_options(session, donor) != 0)
+    if (!mysql_account_login_at(session->database, conn, donor, &login) ||
+        write_options(session, donor) != 0)
         return 1;
     mysql_paths_file(ocf, MYSQL_IN_DATA, MYSQL_COPY_DIRECTORY "/new", path);
     buf_printf(&text,
                "SET GLOBAL clone_max_data_bandwidth=%" PRId64 ";\n"
-               "SET GLOBAL clone_valid_donor_list='%s:%" PRId64 "';\n"
-               "CLONE INSTANCE FROM %s@'%s':%" PRId64
+               "SET GLOBAL clone_valid_donor_list='%s:%u';\n"
+               "CLONE INSTANCE FROM %s@'%s':%u"
                " IDENTIFIED BY %s DATA DIRECTORY=%s;\n",
-               rate_mb, address, port, mysql_account_clone_user(ocf, conn),
-               address, port, password, mysql_conn_quote(conn, path));
+               rate_mb, login.host, login.port, login.clone_user, login.host,
+               login.port, login.password, mysql_conn_quote(conn, path));
     return save(ocf, "hotwarm.statements", &text);
 }

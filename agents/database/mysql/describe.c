@@ -7,6 +7,7 @@
 
 #include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/config.h"
+#include "agents/database/mysql/kept_writes.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/session.h"
 #include "agents/database/mysql/source.h"
@@ -137,16 +138,6 @@ static void add_statements(struct mysql_conn *conn, struct details *details)
                                   .sql = mysql_conn_text(conn, "text")});
 }
 
-static const char *source_text(const struct mysql_conn *conn,
-                               const char *before, const char *after)
-{
-    char column[64];
-
-    snprintf(column, sizeof column, "%s%s%s", before,
-             mysql_conn_is_mariadb(conn) ? "Master" : "Source", after);
-    return mysql_conn_text(conn, column);
-}
-
 /* What it has received, but not applied. Offsets in different files cannot be compared. */
 static void add_lag(struct mysql_conn *conn, struct details *details)
 {
@@ -154,11 +145,11 @@ static void add_lag(struct mysql_conn *conn, struct details *details)
     char bytes[24];
 
     if (!mysql_source_query(conn) || !mysql_source_runs(conn, "IO") ||
-        strcmp(source_text(conn, "", "_Log_File"),
-               source_text(conn, "Relay_", "_Log_File")) != 0)
+        strcmp(mysql_source_text(conn, "", "_Log_File"),
+               mysql_source_text(conn, "Relay_", "_Log_File")) != 0)
         return;
-    received = strtoull(source_text(conn, "Read_", "_Log_Pos"), NULL, 10);
-    applied = strtoull(source_text(conn, "Exec_", "_Log_Pos"), NULL, 10);
+    received = strtoull(mysql_source_text(conn, "Read_", "_Log_Pos"), NULL, 10);
+    applied = strtoull(mysql_source_text(conn, "Exec_", "_Log_Pos"), NULL, 10);
     snprintf(bytes, sizeof bytes, "%" PRIu64,
              received > applied ? received - applied : 0);
     details_add(details, "lag_bytes", bytes);
@@ -188,6 +179,8 @@ void mysql_describe(void *context, struct details *details)
     mysql_paths_read(session->ocf, MYSQL_IN_RUN, MYSQL_REFUSAL, refusal,
                      sizeof refusal);
     details_add(details, "copy_reason", refusal);
+    if (link_is_set(session->ocf))
+        mysql_kept_writes_describe(details);
     if (conn == NULL)
         return;
     mysql_conn_set_deadline(

@@ -105,7 +105,9 @@ static bool answers(const struct database *database, const char *node)
     const struct mysql_conn_target target = {
         .remote = true,
         .host = database_address(database, node),
-        .port = (unsigned)ocf_number(database->ocf, MYSQL_REPLICATION_PORT),
+        .port = database_port(
+            database, node,
+            (unsigned)ocf_number(database->ocf, MYSQL_REPLICATION_PORT)),
         .user = MYSQL_LOGIN_USER,
         .password = "",
         .deadline_ms = ocf_now_ms() + ANSWER_MS};

@@ -22,6 +22,8 @@
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/read_only.h"
+#include "agents/database/mysql/site.h"
+#include "agents/database/mysql/site_lag.h"
 #include "agents/database/mysql/source.h"
 #include "agents/database/mysql/start.h"
 #include "agents/database/mysql/sync.h"
@@ -210,20 +212,19 @@ static int change_source(struct mysql_session *session, const char *node)
 {
     const struct ocf *ocf = session->ocf;
     struct mysql_conn *conn = session->conn;
-    const char *address = database_address(session->database, node);
-    const char *password = mysql_account_password(ocf, conn);
+    struct mysql_account_login login;
 
-    if (password == NULL || mysql_errant_follow(ocf, conn) != 0 ||
-        mysql_tail_forget(ocf) != 0)
+    if (!mysql_account_login_at(session->database, conn, node, &login) ||
+        mysql_errant_follow(ocf, conn) != 0 || mysql_tail_forget(ocf) != 0)
         return 1;
     /* A power cut may have corrupted the previous relay log and its info files. */
     if (mysql_source_query(conn) &&
         (*mysql_source_host(conn) == '\0' ||
          mysql_crash_marker_is_truncated(ocf, conn)))
         mysql_conn_exec(conn, "RESET %s ALL", session->dialect->standby);
-    if (session->dialect->follow(conn, mysql_conn_quote(conn, address),
-                                 ocf_number(ocf, MYSQL_REPLICATION_PORT),
-                                 mysql_account_user(ocf, conn), password) &&
+    mysql_site_note_source(ocf, node);
+    if (session->dialect->follow(conn, mysql_conn_quote(conn, login.host),
+                                 login.port, login.user, login.password) &&
         mysql_source_query(conn))
         return 0;
     return mysql_session_fail(session, "cannot start replication");
@@ -343,12 +344,16 @@ static int fetch(void *context, const char *node, const struct position *until)
     return rc != 0 ? rc : fetch_from(session, node, until);
 }
 
+static int announce(const struct mysql_session *session, const char *node)
+{
+    return mysql_param_is_semi(session->ocf) && strcmp(node, SITE_NODE) != 0
+               ? mysql_lockout_announce(session->database, session->conn, node)
+               : 0;
+}
+
 static int resume(struct mysql_session *session, const char *node)
 {
-    int rc =
-        mysql_param_is_semi(session->ocf)
-            ? mysql_lockout_announce(session->database, session->conn, node)
-            : 0;
+    int rc = announce(session, node);
 
     if (rc == 0 && !mysql_conn_exec(session->conn, "START %s IO_THREAD",
                                     session->dialect->standby))
@@ -376,16 +381,16 @@ static int follow(void *context, const char *node)
         return database_trouble(session->database, "this former replica %s",
                                 rc == ENODATA ? "is not accepted: see the log"
                                               : "catches up from its source");
-    if (rc == 0 && mysql_param_is_semi(session->ocf))
-        rc = mysql_lockout_announce(session->database, session->conn, node);
+    if (rc == 0)
+        rc = announce(session, node);
     if (rc != 0)
         return rc;
     if (drop_copy(session) != OCF_SUCCESS)
         return 1;
     if (!mysql_read_only_release(session->database, session->conn) ||
-        !mysql_sync_enable(
-            session->conn, session->dialect->standby,
-            mysql_param_acknowledges(session->ocf, session->database->self)))
+        !mysql_sync_enable(session->conn, session->dialect->standby,
+                           mysql_param_acknowledges(
+                               session->ocf, session->database->self, node)))
         return mysql_session_fail(session, "cannot start replication");
     rc = change_source(session, node);
     if (rc != 0)
@@ -530,12 +535,15 @@ static int promote(void *context, uint64_t term)
         !mysql_overrides_distrust(session->ocf, session->conn) ||
         !mysql_read_only_clear(session->database, session->conn, term))
         return mysql_session_fail(session, "cannot make the server read-write");
+    mysql_site_note_promotion(session->ocf);
     drop_copy(session);
     return 0;
 }
 
 const struct driver mysql_driver = {.monitor = upkeep_and_report,
                                     .describe = mysql_describe,
+                                    .note_site = mysql_site_note,
+                                    .measure = mysql_site_lag_measure,
                                     .demote = demote,
                                     .stop_receiving =
                                         mysql_backlog_stop_receiving,

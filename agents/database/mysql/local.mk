@@ -50,6 +50,10 @@ driver_sources += \
 	agents/database/mysql/disk_space.c agents/database/mysql/disk_space.h \
 	agents/database/mysql/session.c agents/database/mysql/session.h \
 	agents/database/mysql/shutdown.c agents/database/mysql/shutdown.h \
+	agents/database/mysql/kept_writes.c agents/database/mysql/kept_writes.h \
+	agents/database/mysql/log_files.c agents/database/mysql/log_files.h \
+	agents/database/mysql/site.c agents/database/mysql/site.h \
+	agents/database/mysql/site_lag.c agents/database/mysql/site_lag.h \
 	agents/database/mysql/socket.c agents/database/mysql/socket.h \
 	agents/database/mysql/source.c agents/database/mysql/source.h \
 	agents/database/mysql/start.c agents/database/mysql/start.h \

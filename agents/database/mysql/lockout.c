@@ -261,7 +261,7 @@ bool mysql_lockout_expel(const struct database *database,
                 "SELECT user, " PEER " AS address "
                 "FROM information_schema.processlist WHERE user<>%s "
                 "AND command LIKE 'Binlog Dump%%' AND host LIKE "
-                "'%%:%%' LIMIT 1",
+                "'%%:%%' ORDER BY user='" MYSQL_SITE_USER "' LIMIT 1",
                 own))
             return false;
         if (*mysql_conn_text(conn, "user") == '\0')

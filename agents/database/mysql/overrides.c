@@ -11,7 +11,7 @@
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/persisted.h"
-#include "agents/database/mysql/position.h"
+#include "agents/database/mysql/site.h"
 #include "lib/buf.h"
 
 enum { PERSISTED_BYTES = 1024 * 1024, ID_BYTES = 16 };
@@ -96,9 +96,10 @@ static bool applies(const struct ocf *ocf, const struct override *override,
 static const char *value_of(const struct database *database, size_t i,
                             char id[ID_BYTES])
 {
-    snprintf(id, ID_BYTES, "%u",
-             MYSQL_GTID_STANDBY_ID + MYSQL_GTID_NODE(database->self_id));
-    return overrides[i].value != NULL ? overrides[i].value : id;
+    if (overrides[i].value != NULL)
+        return overrides[i].value;
+    snprintf(id, ID_BYTES, "%u", mysql_site_server_id(database));
+    return id;
 }
 
 void mysql_overrides_add(const struct database *database, bool mysql,

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agents/database/rules/site.h"
 #include "lib/secret.h"
 
 static bool is_account(const char *text)
@@ -52,9 +53,10 @@ int mysql_param_password(const struct ocf *ocf, size_t param, char *text,
 static const char account_allowed[] =
     "1 to 80 letters, digits, '-', '_' or '.', starting with a letter or digit";
 
-bool mysql_param_acknowledges(const struct ocf *ocf, const char *node)
+bool mysql_param_acknowledges(const struct ocf *ocf, const char *node,
+                              const char *source)
 {
-    return mysql_param_is_semi(ocf) &&
+    return strcmp(source, SITE_NODE) != 0 && mysql_param_is_semi(ocf) &&
            !node_list_has(ocf_text(ocf, DATABASE_NOSYNC), node);
 }
 

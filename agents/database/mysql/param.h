@@ -41,8 +41,9 @@ extern const struct ocf_param mysql_param_table[MYSQL_PARAMS];
 
 bool mysql_param_is_semi(const struct ocf *ocf);
 
-/* Whether that node acknowledges writes as a standby. */
-bool mysql_param_acknowledges(const struct ocf *ocf, const char *node);
+/* Whether that node acknowledges writes as a standby of `source`. */
+bool mysql_param_acknowledges(const struct ocf *ocf, const char *node,
+                              const char *source);
 
 /* Reads the first line of the file that `param` names. Returns 0, or fails with a reason. */
 int mysql_param_password(const struct ocf *ocf, size_t param, char *text,

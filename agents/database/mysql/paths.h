@@ -45,6 +45,7 @@
  *   .hotwarm-new     `swap`          new files for that directory; during `swap`
  *   .hotwarm-kept    `swap`          the replaced data; until the next copy
  *   hotwarm-kept-*   `vacate`        binary logs with writes that the donor lacked; always
+ *                    kept_writes     the same at a standby site, and a note on them; always
  *
  *   In the run directory, at most until the next boot:
  *   datadir          start           the data directory; renewed by a start
@@ -63,6 +64,10 @@
  *   followed         errant          MySQL's UUID and GTIDs when it last began to follow
  *   logged           upkeep          a MariaDB primary's last position; until the next promotion
  *   refusal          upkeep          the error that has ended replication; until that works again
+ *   side             site            which of two sites this is
+ *   connecting       site            the agent has started a relay; until its source accepts it
+ *   unwritten        site            a promotion; until the monitor's empty write
+ *   rotated          site            the newest binary log when expiry was last checked
  *   copy.key         copy            the key of the last copy that this node sent
  *   log_bin_trust_function_creators  overrides  the agent has turned it on; until a promotion or start
  *

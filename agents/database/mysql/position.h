@@ -32,8 +32,10 @@ enum {
 /* The author of an empty write in a binary log that once left out databases. */
 #define MYSQL_GTID_UNLOGGED_ID 999999937u
 
-/* Corosync may derive a node id from an address. That would leave these ranges. */
-#define MYSQL_GTID_NODE(id) ((id) % 1000000000u)
+/* Corosync may derive a node id from an address. That would leave these ranges. A second site's
+ * ids begin in the middle of each (site.h). */
+#define MYSQL_GTID_NODE(id, second)                                            \
+    (((id) % 1000000000u + ((second) ? 500000000u : 0)) % 1000000000u)
 
 /* A primary's server_id is this plus its term. Earlier versions used the term alone, but servers
  * outside the agent's control write under such small ids too. */

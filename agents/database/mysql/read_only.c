@@ -12,6 +12,7 @@
 #include "agents/database/mysql/login.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/position.h"
+#include "agents/database/mysql/site.h"
 #include "agents/database/mysql/sync.h"
 #include "agents/database/mysql/tail.h"
 #include "agents/database/support/budget.h"
@@ -87,8 +88,7 @@ bool mysql_read_only_set(const struct database *database,
                          struct mysql_conn *conn, uint64_t patience_ms)
 {
     const struct mysql_dialect *dialect = mysql_dialect_of(conn);
-    const unsigned id =
-        MYSQL_GTID_STANDBY_ID + MYSQL_GTID_NODE(database->self_id);
+    const unsigned id = mysql_site_server_id(database);
     bool mariadb = mysql_conn_is_mariadb(conn), read_only, semi, ok;
 
     if (!mysql_dialect_state(conn))

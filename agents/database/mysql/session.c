@@ -19,6 +19,7 @@
 #include "agents/database/mysql/overrides.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/pulse.h"
+#include "agents/database/mysql/site.h"
 #include "agents/database/mysql/start.h"
 #include "agents/database/support/startup.h"
 #include "lib/mem.h"
@@ -85,6 +86,8 @@ int mysql_session_connect(struct mysql_session *session)
         if (mysql_listeners_note(session->ocf, session->conn, starting) != 0 ||
             mysql_pulse_note_logs(session->ocf, session->conn, starting) != 0)
             return 1;
+        if (!mysql_site_correct_id(database, session->conn))
+            return mysql_session_fail(session, "cannot set server_id");
         return starting ? finish_start(session) : 0;
     }
     if (failure.refusal != 0)

@@ -23,6 +23,16 @@ const char *mysql_source_host(const struct mysql_conn *conn)
     return mysql_conn_text(conn, mysql_dialect_of(conn)->host);
 }
 
+const char *mysql_source_text(const struct mysql_conn *conn, const char *before,
+                              const char *after)
+{
+    char column[64];
+
+    snprintf(column, sizeof column, "%s%s%s", before,
+             mysql_conn_is_mariadb(conn) ? "Master" : "Source", after);
+    return mysql_conn_text(conn, column);
+}
+
 static const char *running(const struct mysql_conn *conn, const char *thread)
 {
     char column[sizeof "REPLICA_SQL_Running"];

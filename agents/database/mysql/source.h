@@ -11,6 +11,10 @@ bool mysql_source_query(struct mysql_conn *conn);
 /* "" if replication is not configured. */
 const char *mysql_source_host(const struct mysql_conn *conn);
 
+/* The column with Master or Source between these two. */
+const char *mysql_source_text(const struct mysql_conn *conn, const char *before,
+                              const char *after);
+
 /* `thread` is "IO" or "SQL". An IO thread that is connecting is neither
  * running nor stopped. */
 bool mysql_source_runs(const struct mysql_conn *conn, const char *thread);

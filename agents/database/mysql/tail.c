@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <syslog.h>
@@ -17,6 +16,7 @@
 #include "agents/database/mysql/dialect.h"
 #include "agents/database/mysql/group.h"
 #include "agents/database/mysql/gtid_set.h"
+#include "agents/database/mysql/log_files.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/user.h"
 #include "agents/database/support/durable.h"
@@ -184,33 +184,6 @@ bool mysql_tail_is_cut_off(const struct database *database,
 
 /* --- one file of the binary log --- */
 
-/* Maps a regular file of more than `least` bytes. False: errno. */
-static bool map(const struct smallfile_dir *data, const char *name,
-                size_t least, struct mysql_binlog *log)
-{
-    const int fd = mysql_paths_open(data, name, O_RDONLY);
-    void *bytes = MAP_FAILED;
-    struct stat info;
-
-    if (fd < 0)
-        return false;
-    errno = EBADMSG;
-    if (fstat(fd, &info) == 0 && S_ISREG(info.st_mode) &&
-        (size_t)info.st_size > least)
-        bytes = mmap(NULL, (size_t)info.st_size, PROT_READ, MAP_SHARED, fd, 0);
-    close(fd);
-    if (bytes == MAP_FAILED)
-        return false;
-    *log = (struct mysql_binlog){.bytes = bytes, .size = (size_t)info.st_size};
-    return true;
-}
-
-static void unmap(const struct mysql_binlog *log)
-{
-    if (log->bytes != NULL)
-        munmap((void *)log->bytes, log->size);
-}
-
 /* --- saving --- */
 
 static size_t saved_size(const struct mysql_binlog *log)
@@ -293,11 +266,11 @@ static char *read_index(const struct smallfile_dir *data, const char *path)
     struct mysql_binlog file;
     char *index;
 
-    if (!map(data, path, 0, &file))
+    if (!mysql_log_files_map(data, path, 0, &file))
         return NULL;
     index = mem_calloc(1, file.size + 1);
     memcpy(index, file.bytes, file.size);
-    unmap(&file);
+    mysql_log_files_unmap(&file);
     return index;
 }
 
@@ -329,13 +302,13 @@ static const char *find_tail(const struct smallfile_dir *data, char *index,
         struct mysql_binlog older = {.size = 0},
                             *log = age < LAST_FILES ? &last[age] : &older;
 
-        if (!map(data, name, MYSQL_BINLOG_HEADER_BYTES, log))
+        if (!mysql_log_files_map(data, name, MYSQL_BINLOG_HEADER_BYTES, log))
             return strerror(errno);
         if (age == 0 && mysql_binlog_is_closed(log))
             return "";
         mysql_binlog_scan_mariadb(log, history);
         if (log == &older)
-            unmap(log);
+            mysql_log_files_unmap(log);
         if (log->irreversible != NULL)
             return log->irreversible;
         if (log == &older && log->tail > 0 && !log->encrypted)
@@ -361,7 +334,7 @@ static const char *find_prepared(const struct smallfile_dir *data,
 
     if (name == NULL)
         return NO_INDEX;
-    if (!map(data, name, MYSQL_BINLOG_HEADER_BYTES, log))
+    if (!mysql_log_files_map(data, name, MYSQL_BINLOG_HEADER_BYTES, log))
         return strerror(errno);
     if (mysql_binlog_is_closed(log))
         return "";
@@ -422,7 +395,7 @@ static const char *keep_logs(const struct ocf *ocf,
     if (why == NULL)
         why = save_all(ocf, data, last);
     for (size_t i = 0; i < LAST_FILES; i++)
-        unmap(&last[i]);
+        mysql_log_files_unmap(&last[i]);
     if (why == NULL && name != NULL && cut)
         error = truncate_log(data, name, last[0].tail);
     free(index);

@@ -16,6 +16,7 @@
 #include "agents/database/mysql/overrides.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
+#include "agents/database/mysql/site.h"
 #include "agents/database/mysql/source.h"
 #include "agents/database/mysql/status.h"
 #include "agents/database/mysql/sync.h"
@@ -105,6 +106,7 @@ static int tend_primary(struct mysql_session *session,
         mysql_tail_note(ocf, conn);
         mysql_events_update(session->database, conn);
         mysql_backup_identify(session->database, conn);
+        mysql_site_tend_primary(session->database, conn, status);
     }
     return 0;
 }
@@ -118,11 +120,17 @@ static void tend_replication(struct mysql_session *session,
     struct mysql_conn *conn = session->conn;
     const char *standby = mysql_dialect_of(conn)->standby;
     char host[NODES_NAME_BYTES];
+    const bool turned_away = mysql_conn_number(conn, "Last_IO_Errno") ==
+                             session->dialect->diverged_errno;
+    const bool served = mysql_source_runs(conn, "IO") &&
+                        *mysql_source_text(conn, "", "_Log_File") != '\0';
     bool retries;
 
     snprintf(host, sizeof host, "%s", mysql_source_host(conn));
     retries = mysql_status_replication(database, conn, sql_error, status,
                                        &session->lags);
+    if (turned_away || served)
+        mysql_site_tend_relay(ocf, turned_away, status);
     if (status->refused && !mysql_paths_has(ocf, MYSQL_IN_RUN, MYSQL_REFUSAL)) {
         ocf_log(ocf, LOG_WARNING, "replication cannot continue: %s",
                 status->trouble);
@@ -137,7 +145,7 @@ static void tend_replication(struct mysql_session *session,
     if (status->trouble[0] == '\0')
         status->stopped = mysql_conn_count(
             conn, "SELECT @@rpl_semi_sync_%s_enabled<>%d", standby,
-            mysql_param_acknowledges(ocf, database->self));
+            mysql_param_acknowledges(ocf, database->self, status->source));
 }
 
 static int tend_standby(struct mysql_session *session,

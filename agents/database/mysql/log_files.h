@@ -1,0 +1,17 @@
+/* log_files: the files of the binary log. */
+#ifndef HOTWARM_AGENTS_DATABASE_MYSQL_LOG_FILES_H
+#define HOTWARM_AGENTS_DATABASE_MYSQL_LOG_FILES_H
+
+#include "agents/database/mysql/binlog.h"
+#include "agents/database/mysql/conn.h"
+#include "agents/database/mysql/paths.h"
+
+/* Adds their paths, the oldest first. False: see mysql_conn_error. */
+bool mysql_log_files_list(struct mysql_conn *conn, struct argv *paths);
+
+/* Opens a file as the directory's user, for a scan. False, with errno: also if it has only `least` bytes. */
+bool mysql_log_files_map(const struct smallfile_dir *data, const char *name,
+                         size_t least, struct mysql_binlog *log);
+void mysql_log_files_unmap(const struct mysql_binlog *log);
+
+#endif

@@ -1,0 +1,93 @@
+#include "agents/database/mysql/site_lag.h"
+
+#include <stdlib.h>
+
+#include "agents/database/mysql/account.h"
+#include "agents/database/mysql/log_files.h"
+#include "agents/database/mysql/session.h"
+#include "agents/database/mysql/source.h"
+#include "lib/event.h"
+
+/* MySQL counts it in the size of an encrypted file, but not in offsets. */
+enum { ENCRYPTION_HEADER_BYTES = 512 };
+
+static int64_t find_commit_ms(const struct mysql_session *session)
+{
+    const struct smallfile_dir data = mysql_paths_data(session->ocf);
+    struct argv files = {0};
+    struct mysql_binlog log;
+    int64_t ms = 0;
+
+    mysql_log_files_list(session->conn, &files);
+    for (size_t i = files.count;
+         ms == 0 && i-- > 0 &&
+         mysql_log_files_map(&data, files.words[i], MYSQL_BINLOG_HEADER_BYTES,
+                             &log);) {
+        ms = mysql_binlog_last_commit_ms(&log);
+        mysql_log_files_unmap(&log);
+    }
+    argv_free(&files);
+    return ms > 0 ? ms : -1;
+}
+
+/* `source` has the rows of SHOW BINARY LOGS, and `conn` that of mysql_source_query. */
+static int64_t count_bytes(struct mysql_conn *source,
+                           const struct mysql_conn *conn)
+{
+    const char *file = mysql_source_text(conn, "Relay_", "_Log_File");
+    int64_t bytes =
+        -strtoll(mysql_source_text(conn, "Exec_", "_Log_Pos"), NULL, 10);
+
+    while (strcmp(mysql_conn_text(source, "Log_name"), file) != 0) {
+        if (!mysql_conn_next(source))
+            return -1;
+    }
+    do {
+        bytes += (int64_t)mysql_conn_number(source, "File_size");
+        if (strcmp(mysql_conn_text(source, "Encrypted"), "Yes") == 0)
+            bytes -= ENCRYPTION_HEADER_BYTES;
+    } while (mysql_conn_next(source));
+    return bytes > 0 ? bytes : 0;
+}
+
+static int64_t find_bytes(const struct mysql_session *session)
+{
+    struct mysql_conn *source =
+        mysql_account_open_donor(session->database, SITE_NODE);
+    const bool listed =
+        source != NULL && mysql_conn_exec(source, "SHOW BINARY LOGS");
+    int64_t bytes = -1;
+
+    mysql_conn_set_deadline(session->conn, session->database->deadline_ms);
+    if (listed && mysql_source_query(session->conn))
+        bytes = count_bytes(source, session->conn);
+    mysql_conn_close(source);
+    return bytes;
+}
+
+/* The age of the newest commit would also count the time for which the primary was idle. So a relay
+ * that has reached `theirs` takes the server's figure, which leaves out a slow link. */
+void mysql_site_lag_measure(void *context, const struct position *theirs,
+                            struct site_lag *lag)
+{
+    const struct mysql_session *session = context;
+    struct mysql_conn *conn = session->conn;
+    struct position own;
+
+    if (conn == NULL)
+        return;
+    if (theirs->count > 0 && mysql_source_query(conn) &&
+        mysql_source_runs(conn, "IO"))
+        lag->bytes = find_bytes(session);
+    lag->commit_ms = find_commit_ms(session);
+    if (theirs->count == 0 || !mysql_dialect_state(conn) ||
+        !mysql_dialect_position(conn, &own) || !mysql_source_query(conn))
+        return;
+    if (lag->bytes == 0)
+        lag->ms = 0;
+    else if (position_has(&own, theirs))
+        lag->ms =
+            1000 * (int64_t)mysql_conn_number(conn, session->dialect->behind_s);
+    else if (lag->commit_ms > 0)
+        lag->ms = llabs((int64_t)event_now_ms() - lag->commit_ms);
+}
