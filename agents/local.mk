@@ -72,6 +72,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/rules/decision.c agents/database/rules/decision.h \
 	agents/database/rules/needed.c agents/database/rules/needed.h \
 	agents/database/rules/decision_explain.c agents/database/rules/decision_explain.h \
+	agents/database/actions/contact.c agents/database/actions/contact.h \
 	agents/database/actions/demotion.c agents/database/actions/demotion.h \
 	agents/database/report/details.c agents/database/report/details.h \
 	agents/database/report/events.c agents/database/report/events.h \

@@ -9,6 +9,7 @@
 #include "agents/common/instance.h"
 #include "agents/common/paths.h"
 #include "agents/database/actions/action.h"
+#include "agents/database/actions/contact.h"
 #include "agents/database/actions/demotion.h"
 #include "agents/database/actions/lifecycle.h"
 #include "agents/database/actions/pooler.h"
@@ -272,6 +273,10 @@ const struct ocf_action database_actions[DATABASE_ACTIONS] = {
      .timeout_s = 20},
     {.name = "site-answer",
      .run = link_answer_run,
+     .internal = true,
+     .timeout_s = 120},
+    {.name = "site-call",
+     .run = contact_run_call,
      .internal = true,
      .timeout_s = 120},
     {.name = "role-command",

@@ -7,7 +7,7 @@
 #include <syslog.h>
 
 #include "agents/common/paths.h"
-#include "agents/database/actions/action.h"
+#include "agents/database/actions/contact.h"
 #include "agents/database/actions/demotion.h"
 #include "agents/database/actions/halt.h"
 #include "agents/database/actions/leaving.h"
@@ -96,6 +96,9 @@ static int monitor_exit_code(const struct action *action,
     case FAILOVER_DONE:
         return promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
     case FAILOVER_WAITS:
+        if (promoted && action->failover.relays &&
+            action->failover.state == HEALTH_COPYING)
+            return OCF_RUNNING_PROMOTED;
         return degraded(action, "read-only: ", action->failover.why, promoted);
     case FAILOVER_BUSY:
         return degraded(action, "", action->failover.why, promoted);
@@ -222,13 +225,15 @@ int lifecycle_start(struct ocf *ocf)
         return OCF_ERR_INSTALLED;
     if (program.state == PROGRAM_STOPPED)
         fast_drop_saved_filter(ocf);
-    action_begin(&action, ocf);
+    contact_begin(&action, ocf);
     code = start_server(&action);
     if (code != OCF_SUCCESS && action.kind->is_restoring != NULL &&
         action.kind->is_restoring(action.failover.driver_context) &&
         failover_report_restore(&action.failover) != FAILOVER_DONE)
         ocf_log(ocf, LOG_WARNING, "%s", action.store.why);
     if (code == OCF_SUCCESS) {
+        if (program.state == PROGRAM_STOPPED)
+            contact_note_start(&action);
         events_note_start(&action);
         result = failover_demote(&action.failover, false);
         result = result == FAILOVER_DONE
@@ -260,7 +265,7 @@ int lifecycle_stop(struct ocf *ocf)
 
     forget_lag(ocf);
     program_look_briefly(ocf, &program);
-    action_begin(&action, ocf);
+    contact_begin(&action, ocf);
     action.database.purpose = DATABASE_TO_STOP;
     action.database.deadline_ms = budget_action_ms(ocf, BUDGET_STOP);
     action.database.progress_ms = action.database.deadline_ms;
@@ -281,6 +286,7 @@ int lifecycle_stop(struct ocf *ocf)
                                           ? FAILOVER_BUSY
                                           : FAILOVER_FAILED);
     }
+    contact_note_stop(ocf, program.state != PROGRAM_RUNS);
     role_withdraw(&action);
     action_end(&action);
     return stop_server(ocf);
@@ -323,7 +329,7 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
         return program.promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
     if (!program.promoted && fast_is_wanted(ocf))
         turn_yield(true);
-    action_begin(&action, ocf);
+    contact_begin(&action, ocf);
     action.database.purpose = DATABASE_TO_TEND;
     halt_note_question(ocf);
     result =
@@ -348,6 +354,7 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
     if (code != OCF_ERR_GENERIC && code != OCF_FAILED_PROMOTED &&
         result != FAILOVER_BUSY)
         describe(&action, &program, lags);
+    contact_tend(&action);
     action_end(&action);
     return code;
 }
@@ -411,7 +418,7 @@ static int take_role(struct action *action, bool again)
         return OCF_SUCCESS;
     }
     if (result == FAILOVER_DONE)
-        role_tell(ocf, ROLE_CONFIRMED);
+        role_tell(ocf, action->failover.relays ? ROLE_TAKEN : ROLE_CONFIRMED);
     events_note_promotion(action);
     return action_exit_code(action, role_publish(action, result, true));
 }
@@ -428,7 +435,7 @@ int lifecycle_promote(struct ocf *ocf)
     if (again && !action_is_pacemakers())
         return OCF_SUCCESS;
     forget_lag(ocf);
-    action_begin(&action, ocf);
+    contact_begin(&action, ocf);
     action.database.purpose = DATABASE_TO_TEND;
     action_limit_progress(&action, CHANGE_MS);
     if (action_is_pacemakers() || !has_other_primary(&action))
@@ -450,7 +457,7 @@ int lifecycle_demote(struct ocf *ocf)
     program_look(ocf, &program);
     if (program.state == PROGRAM_STOPPED)
         return program.answered ? OCF_SUCCESS : halt_unmanaged(ocf);
-    action_begin(&action, ocf);
+    contact_begin(&action, ocf);
     result = demotion_close(&action, program.state == PROGRAM_RUNS, CHANGE_MS);
     events_note_demotion(
         &action, program.state == PROGRAM_RUNS ? result : FAILOVER_FAILED);
@@ -474,7 +481,7 @@ static void prepare_stop(struct ocf *ocf)
     struct action action;
 
     leaving_note(ocf, getenv("OCF_RESKEY_CRM_meta_notify_stop_uname"));
-    action_begin(&action, ocf);
+    contact_begin(&action, ocf);
     if (!node_list_has(action.failover.policy.leaving, action.self))
         failover_release(&action.failover);
     action_end(&action);
@@ -515,7 +522,7 @@ int lifecycle_notify(struct ocf *ocf)
         prepare_stop(ocf);
     if (!lifecycle_is_notice(NULL, "promote") || program.promoted)
         return OCF_SUCCESS;
-    action_begin(&action, ocf);
+    contact_begin(&action, ocf);
     if (lifecycle_is_notice("pre", "promote"))
         prepare_promotion(&action);
     else

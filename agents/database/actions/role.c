@@ -214,7 +214,10 @@ enum failover_result role_publish(struct action *action,
     bool had = role_is_held(action->ocf);
 
     if (primary && result != FAILOVER_UNKNOWN && result != FAILOVER_BUSY)
-        announce(action->ocf, result == FAILOVER_DONE ? "primary" : "closed",
+        announce(action->ocf,
+                 result != FAILOVER_DONE ? "closed"
+                 : failover->relays      ? "standby"
+                                         : "primary",
                  action->mute);
     else if (!primary && failover->reads != FAILOVER_READS_AS_BEFORE)
         announce(action->ocf,

@@ -9,6 +9,7 @@
 
 #include "agents/common/followers.h"
 #include "agents/common/paths.h"
+#include "agents/database/actions/contact.h"
 #include "agents/database/actions/role.h"
 #include "agents/database/fast/fast.h"
 #include "agents/database/fast/priority.h"
@@ -300,7 +301,7 @@ static void begin(struct step *step, struct ocf *ocf)
     const char *facts = getenv(STEP_FACTS);
     char *rest = NULL;
 
-    action_begin(&step->action, ocf);
+    contact_begin(&step->action, ocf);
     step->action.database.purpose = DATABASE_TO_TEND;
     step->action.database.urgent = true;
     step->facts = (unsigned)strtoul(facts != NULL ? facts : "", &rest, 10);

@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include "agents/database/site/link.h"
 #include "agents/database/support/budget.h"
 #include "agents/database/support/run_dir.h"
 
@@ -36,7 +37,9 @@ bool turn_await(const struct ocf *ocf, enum turn_rank rank)
     uint64_t quick_ms = budget_action_ms(ocf, BUDGET_QUICK);
     uint64_t grace_ms = (budget_action_ms(ocf, BUDGET_STOP) - quick_ms) / 2;
 
-    if (!turn_is_shared(ocf) || run_dir_lock(ocf, LOCK, quick_ms))
+    if ((!turn_is_shared(ocf) &&
+         !smallfile_exists(run_dir_of(ocf), LINK_CALLBACK)) ||
+        run_dir_lock(ocf, LOCK, quick_ms))
         return true;
     if (rank == TURN_ROUTINE)
         return false;
@@ -55,4 +58,15 @@ static void give_turn(int signal)
 void turn_yield(bool yields)
 {
     signal(PROGRAM_INTERRUPT, yields ? give_turn : SIG_DFL);
+}
+
+static void give_turn_promoted(int signal)
+{
+    (void)signal;
+    _exit(OCF_RUNNING_PROMOTED);
+}
+
+void turn_yield_promoted(void)
+{
+    signal(PROGRAM_INTERRUPT, give_turn_promoted);
 }

@@ -1,4 +1,4 @@
-/* turn: which process works on a node's server and record, with failover=fast.
+/* turn: which process works on a node's server and record, with failover=fast or a second site.
  *
  * WHAT
  *   One action or step has the turn, until it ends. Any of them may be ended at any point, because
@@ -18,7 +18,7 @@ enum turn_rank {
     TURN_CHANGE /* any other action, or a monitor whose server has failed: it ends any */
 };
 
-/* Whether steps may run beside the actions. Otherwise each action has the turn. */
+/* Whether steps may run beside the actions. */
 bool turn_is_shared(const struct ocf *ocf);
 
 /* False: the holder still has it at `until_ms`. */
@@ -31,5 +31,8 @@ bool turn_await(const struct ocf *ocf, enum turn_rank rank);
 /* A standby's monitor or step yields, since it may wait for a silent primary. It then ends with
  * success. */
 void turn_yield(bool yields);
+
+/* The same for a relay's, which then reports that it runs promoted. */
+void turn_yield_promoted(void);
 
 #endif

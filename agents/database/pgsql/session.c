@@ -371,11 +371,12 @@ void pgsql_session_conninfo(const struct pgsql_session *session,
         snprintf(name, sizeof name, " application_name='%.*s'",
                  PGSQL_SESSION_NAME_MAX, as);
     snprintf(text, PGSQL_SESSION_CONNINFO_BYTES,
-             "host='%s' port=%" PRId64
+             "host='%s' port=%u"
              " user='%s'%s passfile='%s/hotwarm.pgpass' "
              "dbname=postgres connect_timeout=5 options=%s ",
              database_address(session->database, node),
-             ocf_number(session->ocf, PGSQL_PGPORT),
+             database_port(session->database, node,
+                           (unsigned)ocf_number(session->ocf, PGSQL_PGPORT)),
              ocf_text(session->ocf, PGSQL_REPUSER), name, session->paths.data,
              options);
     pgsql_session_append_options(session, node, text);

@@ -3,7 +3,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "agents/database/actions/action.h"
+#include "agents/database/actions/contact.h"
 #include "agents/database/site/link.h"
 #include "agents/database/support/run_dir.h"
 #include "lib/buf.h"
@@ -56,7 +56,7 @@ static void dispatch(struct ocf *ocf, const char *question, struct buf *answer)
     else if (strncmp(question, LINK_ASK_COPY, strlen(LINK_ASK_COPY)) == 0)
         send_copy(ocf, question + strlen(LINK_ASK_COPY), answer);
     else
-        ocf_reason(ocf, "its agent does not know this question");
+        contact_answer(ocf, question, answer);
 }
 
 static bool read_question(int fd, char question[LINK_TEXT_BYTES])

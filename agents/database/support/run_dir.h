@@ -37,6 +37,9 @@
  *   site.failure      link_keeper    a note: why hotwarm-link does not run; until it does
  *   site.ticket       link_answer    a note: which copy the other site was last sent
  *   site.sock         hotwarm-link   takes questions for the other site; until a stop
+ *   format            contact        a note: the newest record that all processes read; until a stop
+ *   informed          contact        a note: as in failover.h; until a stop
+ *   informed.until    contact        a note: a start before that time restores it; until a start
  *   unit              unit           the server's systemd unit; while the server runs
  *   unit.checked      unit           when its stand-in was last checked; until that is due again
  *
