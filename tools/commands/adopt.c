@@ -113,6 +113,10 @@ static void describe(const struct record_change *change)
         if (&change->old.nodes[i] != own)
             describe_other(change, i);
     }
+    if (change->old.site.role == SITE_ACTIVE ||
+        change->old.site.role == SITE_UNSURE)
+        findings_add(change->result, PLAN_SITE_FOLLOWS, change->name,
+                     change->name);
     if (own->unverified || own->truncated || own->had.count > 0)
         findings_add(change->result, PLAN_INCOMPLETE, change->name,
                      change->node);

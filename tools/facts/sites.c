@@ -109,11 +109,19 @@ void sites_describe(const struct sites *sites, const json_t *resource,
                     json_t *tree)
 {
     const char *nodes = cluster_parameter(resource, "site_nodes");
-    enum site_role role = sites->own.role;
+    /* Until its first start, a standby site has no record. */
+    enum site_role role =
+        sites->own.term == 0 &&
+                cluster_is_true(cluster_parameter(resource, "site_standby"),
+                                false)
+            ? SITE_STANDBY
+            : sites->own.role;
     bool active = role == SITE_NONE || role == SITE_ACTIVE,
          follows = sites->trouble[0] == '\0';
     const struct site_lag *lag =
         is_standby(role) ? &sites->own.lag : &sites->other.lag;
+    /* A lag of 0 may have been measured before replication ended. */
+    const int least = follows ? 0 : sites->heard && sites->reported ? 1 : -1;
     char bytes[40] = "unknown", delay[40] = "unknown";
 
     if (active && *nodes == '\0')
@@ -128,11 +136,11 @@ void sites_describe(const struct sites *sites, const json_t *resource,
     }
     if (!follows)
         tree_string(tree, "site_warning", sites->trouble);
-    if (follows && lag->bytes >= 0) {
+    if (least >= 0 && lag->bytes >= least) {
         tree_number(tree, "site_lag_bytes", (uint64_t)lag->bytes);
         snprintf(bytes, sizeof bytes, "%" PRId64 " bytes", lag->bytes);
     }
-    if (follows && lag->ms >= 0) {
+    if (least >= 0 && lag->ms >= least) {
         tree_number(tree, "site_lag_ms", (uint64_t)lag->ms);
         snprintf(delay, sizeof delay, "%.1f s", (double)lag->ms / 1000);
     }

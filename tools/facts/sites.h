@@ -6,7 +6,7 @@
  *      site_role, other_site_role   as record_role_name; the second as it was last heard
  *      site_standby      this site has a relay in place of a primary: `serving` means reads
  *      site_follows      one site takes writes, the other follows it, and both reports are recent
- *      site_lag_bytes, site_lag_ms   of the standby site, while it follows
+ *      site_lag_bytes, site_lag_ms   of the standby site, while both reports are recent
  *      site_contact_ms   how long ago the other site was heard
  *      site_summary, site_warning    for people; the second says why site_follows is false
  *

@@ -17,6 +17,7 @@ enum {
     GROUP_WAIT_MS = 30000,
     WRITE_ATTEMPTS = 10,
     POLL_MS = 200,
+    REJOIN_POLL_MS = 2000,
     REPEAT_MS = 10000
 };
 enum { OPTION_CHECK, OPTION_ACCEPT_LAG, OPTION_TIMEOUT, OPTIONS };
@@ -44,9 +45,10 @@ static const struct action {
                          1 << SITE_CLOSING | 1 << SITE_OFFERED, .calls = true},
     [SITE_ORDER_CANCEL] = {"cancel", SITE_ACTIVE,
                            .passes = 1 << SITE_RECALLING | 1 << SITE_UNSURE},
-    [SITE_ORDER_PROMOTE] = {"promote", SITE_ACTIVE, 1 << SITE_TAKING,
-                            .asks = true, .calls = true},
-    [SITE_ORDER_OPEN] = {"open", SITE_ACTIVE, .asks = true},
+    [SITE_ORDER_PROMOTE] = {"promote", SITE_ACTIVE,
+                            1 << SITE_TAKING | 1 << SITE_UNSURE, .asks = true,
+                            .calls = true},
+    [SITE_ORDER_OPEN] = {"open", SITE_ACTIVE, 1 << SITE_UNSURE, .asks = true},
     [SITE_ORDER_FOLLOW] = {"follow", SITE_STANDBY, .asks = true},
 };
 
@@ -55,6 +57,7 @@ struct run {
     const struct action *action;
     struct site_plan plan;
     struct record_store_conn store;
+    uint64_t until_ms;
     json_t *result;
 };
 
@@ -88,7 +91,7 @@ static bool is_as_shown(const struct sites *now, const struct sites *shown)
            now->own.epoch == shown->own.epoch &&
            now->own.move == shown->own.move &&
            (now->other.at_ms == shown->other.at_ms ||
-            now->other.role != SITE_ACTIVE || !now->other.sound);
+            !site_plan_is_alive(&now->other));
 }
 
 static int write_order(struct run *run)
@@ -142,7 +145,6 @@ static const char *progress(const struct run *run)
         return "This site has closed, and waits for the other site to take "
                "over.";
     case SITE_RECALLING:
-    case SITE_UNSURE:
         return "This site waits for the other site's answer.";
     case SITE_STANDBY:
         return *sites->own.why != '\0' || sites->own.sound
@@ -157,8 +159,7 @@ static const char *progress(const struct run *run)
 
 static int watch(struct run *run)
 {
-    const uint64_t began_ms = ocf_now_ms(),
-                   wait_ms = command_number(run->call, OPTION_TIMEOUT) * 1000;
+    const uint64_t began_ms = ocf_now_ms();
     const char *name = run->plan.group->name;
     char said[sizeof run->plan.sites.trouble] = "", lead[32];
     enum site_role said_role = SITE_NONE;
@@ -188,7 +189,7 @@ static int watch(struct run *run)
             said_role = role;
             said_ms = after_ms;
         }
-        if (after_ms >= wait_ms)
+        if (ocf_now_ms() >= run->until_ms)
             return report_failure(
                 COMMAND_TIMEOUT,
                 "the time has passed, and the agents continue; repeat the "
@@ -197,31 +198,61 @@ static int watch(struct run *run)
     }
 }
 
-/* The details of a monitor are written after its report. */
-static void show_kept(const struct run *run)
+/* A new tree of group.h. `fresh`: after the next monitor, whose details follow its report. */
+static json_t *read_database(const struct run *run, bool fresh)
 {
     json_t *cluster = cluster_read();
     struct group group;
 
     if (group_read(&group, cluster, run->call, run->plan.group->name) ==
-        COMMAND_GOOD) {
-        reports_refresh(&group, run->call->run_dir, false);
-        TREE_EACH (member, group.tree, "members") {
-            if (tree_has(member, "kept_path"))
-                tree_copy(tree_append(run->result, "members"), member,
-                          "node kept_path kept_transactions kept_command");
-        }
-        reports_print_kept(run->result);
-        text_plain(
-            "%sOther nodes may still be rejoining. hotwarm status %s shows "
-            "what each has kept.",
-            tree_has(run->result, "members")
-                ? ""
-                : "No node has reported writes that only this site had. ",
-            group.name);
-    }
+            COMMAND_GOOD &&
+        fresh)
+        reports_refresh(&group, run->call->run_dir, true);
+    json_t *tree = json_incref(group.tree);
     group_free(&group);
     json_decref(cluster);
+    return tree;
+}
+
+static bool is_rejoining(const struct run *run)
+{
+    json_t *tree = read_database(run, false);
+    bool found = false;
+
+    TREE_EACH (member, tree, "members")
+        found |= tree_has(member, "health") &&
+                 !tree_get_flag(member, "sound") &&
+                 !rules_match(member, MEMBER_FOREIGN) &&
+                 !rules_match(member, MEMBER_COPY_FAILS);
+    json_decref(tree);
+    return found;
+}
+
+/* Any node may have the most. `before` tells what they had kept earlier. */
+static void show_kept(const struct run *run, const json_t *before)
+{
+    while (is_rejoining(run) && ocf_now_ms() < run->until_ms)
+        poll(NULL, 0, REJOIN_POLL_MS);
+    json_t *tree = read_database(run, true);
+
+    TREE_EACH (member, tree, "members") {
+        const char *node = tree_get_text(member, "node");
+
+        if (tree_has(member, "kept_path") &&
+            !tree_is(tree_find(before, "members", "node", node), "kept_path",
+                     tree_get_text(member, "kept_path")))
+            tree_copy(tree_append(run->result, "members"), member,
+                      "node kept_path kept_transactions kept_command");
+        if (!tree_get_flag(member, "sound") &&
+            !rules_match(member, MEMBER_BANNED))
+            text_plain("%s has not rejoined yet. hotwarm status %s will show "
+                       "what it keeps.",
+                       node, run->plan.group->name);
+    }
+    reports_print_kept(run->result);
+    if (!tree_has(run->result, "members"))
+        text_plain("No node has set aside any writes.");
+    json_decref(tree);
 }
 
 /* ---- the command ---- */
@@ -243,32 +274,57 @@ static void print_plan(const json_t *result)
 static int carry_out(struct run *run, bool changes)
 {
     const struct sites *sites = &run->plan.sites;
-    bool here = run->action->goal == SITE_ACTIVE;
-    int code;
+    bool here = run->action->goal == SITE_ACTIVE,
+         keeps = run->plan.order == SITE_ORDER_FOLLOW;
 
     putchar('\n');
     if (changes && run->action->asks &&
         !confirm_name(run->call, "resource", run->call->words[1]))
         return COMMAND_FAILED;
-    if ((changes && (code = write_order(run)) != COMMAND_GOOD) ||
-        (code = watch(run)) != COMMAND_GOOD)
-        return code;
-    tree_string(run->result, "primary",
-                here ? sites->own.node : sites->other.node);
-    text_paragraph(TEXT_GOOD, "Done: ", "%s takes writes on %s at %s.",
-                   run->plan.group->name, tree_get_text(run->result, "primary"),
-                   here ? "this site"
-                        : "the other site, and this site follows");
-    if (run->plan.order == SITE_ORDER_FOLLOW)
-        show_kept(run);
-    return COMMAND_GOOD;
+    json_t *before = keeps && changes ? read_database(run, false) : NULL;
+    int code = changes ? write_order(run) : COMMAND_GOOD;
+
+    run->until_ms =
+        ocf_now_ms() + command_number(run->call, OPTION_TIMEOUT) * 1000;
+    if (code == COMMAND_GOOD && (code = watch(run)) == COMMAND_GOOD) {
+        if (keeps)
+            show_kept(run, before);
+        tree_string(run->result, "primary",
+                    here ? sites->own.node : sites->other.node);
+        text_paragraph(
+            TEXT_GOOD, "Done: ", "%s takes writes on %s at %s.",
+            run->plan.group->name, tree_get_text(run->result, "primary"),
+            here ? "this site" : "the other site, and this site follows");
+    }
+    json_decref(before);
+    return code;
+}
+
+/* Just after a disaster, the other site's last report is still recent. Waits until it is old, or the
+ * next one has come. Returns as `look`. */
+static bool listen_again(struct run *run)
+{
+    const struct sites *sites = &run->plan.sites;
+    const uint64_t heard_ms = sites->other.at_ms;
+    bool known = true;
+
+    if (!sites->heard || !site_plan_is_alive(&sites->other))
+        return true;
+    text_plain("The other site was heard a moment ago. Listening for it.");
+    fflush(stdout);
+    while (known && sites->heard && sites->other.at_ms == heard_ms) {
+        poll(NULL, 0, POLL_MS);
+        known = look(run);
+    }
+    return known;
 }
 
 static int decide(struct run *run)
 {
     const struct group *group = run->plan.group;
 
-    if (!look(run))
+    if (!look(run) ||
+        (run->plan.order == SITE_ORDER_PROMOTE && !listen_again(run)))
         return report_failure(
             COMMAND_UNDECIDED,
             "the record of %s cannot be read: %s; see hotwarm explain %s",

@@ -65,6 +65,13 @@ static void check_move(const struct site_plan *plan, json_t *result)
                      RULES_NUMBER(MOVE_LAG_BYTES >> 20), name);
 }
 
+bool site_plan_is_alive(const struct site_report *other)
+{
+    return (other->role == SITE_ACTIVE && other->sound) ||
+           other->role == SITE_CLOSING || other->role == SITE_OFFERED ||
+           other->role == SITE_RECALLING || other->role == SITE_TAKING;
+}
+
 static void check_promote(const struct site_plan *plan, json_t *result)
 {
     const char *name = plan->group->name,
@@ -73,8 +80,8 @@ static void check_promote(const struct site_plan *plan, json_t *result)
     bool answers = tree_has(plan->call, "agent"),
          standby = site_is_standby(&plan->record);
 
-    if (answers && sites->other.role == SITE_ACTIVE && sites->other.sound) {
-        findings_add(result, SITES_OTHER_ACTIVE, name, host, name);
+    if ((answers || sites->heard) && site_plan_is_alive(&sites->other)) {
+        findings_add(result, SITES_OTHER_ACTIVE, name, name);
         return;
     }
     if (standby && (!sites->reported || sites->own.position.count == 0)) {
@@ -112,6 +119,8 @@ bool site_plan_make(const struct site_plan *plan, json_t *result)
                     : "That is under way already.");
     if (site->epoch == 0 || !tree_has(result, "site_role"))
         findings_add(result, SITES_NONE, group->name);
+    else if (*cluster_parameter(group->resource, "site_nodes") == '\0')
+        findings_add(result, SITES_NO_NODES, group->name, group->name);
     else if (answer == SITE_REFUSED)
         findings_add(result, SITES_WRONG_ROLE, group->name,
                      choices[site->role]);

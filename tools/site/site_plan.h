@@ -19,6 +19,9 @@ struct site_plan {
     struct sites sites;
 };
 
+/* Whether a site that still sends this report takes writes, or is handing them over. */
+bool site_plan_is_alive(const struct site_report *other);
+
 /* Adds the summary and the findings to `result` (schemas/api/site.rng). Returns whether the record has
  * to change. An error among the findings forbids that. */
 bool site_plan_make(const struct site_plan *plan, json_t *result);
