@@ -135,7 +135,8 @@ static void plan(struct record_change *change)
                    cluster_is_stopped(change->cluster, change->resource,
                                       change->old.primary);
 
-    if (!site_may_open(&change->old) && change->old.site.role != SITE_UNSURE &&
+    if (change->old.site.epoch > 0 && !site_may_open(&change->old) &&
+        change->old.site.role != SITE_UNSURE &&
         change->old.site.role != SITE_TAKING) {
         findings_add(change->result, PLAN_SITE, change->name);
         return;

@@ -180,8 +180,8 @@ static int watch(struct run *run)
                     ? "the move was cancelled, or the other site was not ready"
                     : "the other site has taken over meanwhile",
                 name);
-        if (role != said_role ||
-            (strcmp(text, said) != 0 && after_ms >= said_ms + REPEAT_MS)) {
+        if (strcmp(text, said) != 0 &&
+            (role != said_role || after_ms >= said_ms + REPEAT_MS)) {
             snprintf(said, sizeof said, "%s", text);
             snprintf(lead, sizeof lead, "%4" PRIu64 " s  ", after_ms / 1000);
             text_paragraph(TEXT_PLAIN, lead, "%s", said);

@@ -88,8 +88,11 @@ static void check_promote(const struct site_plan *plan, json_t *result)
         findings_add(result, SITES_NO_DATA, name, name);
         return;
     }
-    const char *contact =
-        add_time(result, "last_contact", (int64_t)sites->other.at_ms);
+    /* Commits also arrive between two reports. */
+    int64_t contact_ms = (int64_t)sites->other.at_ms;
+    if (standby && sites->own.lag.commit_ms > contact_ms)
+        contact_ms = sites->own.lag.commit_ms;
+    const char *contact = add_time(result, "last_contact", contact_ms);
     if (standby)
         findings_add(
             result, SITES_LOSS, name,
