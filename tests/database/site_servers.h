@@ -43,7 +43,7 @@ struct site {
     unsigned count;
     struct site_node nodes[NODES];
     struct record record;
-    char report[SITE_REPORT_BYTES];
+    char report[SITE_REPORT_BYTES], heard[SITE_REPORT_BYTES];
     bool off;
     bool
         given_up; /* the other one was promoted, and this one does not follow it yet */

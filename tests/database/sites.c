@@ -121,9 +121,11 @@ static int write_health(void *context, const char *name,
     return 0;
 }
 
-static void load(void *context, struct site_report *own)
+static void load(void *context, bool other, struct site_report *report)
 {
-    site_report_parse(((struct site_node *)context)->site->report, own);
+    const struct site *site = ((struct site_node *)context)->site;
+
+    site_report_parse(other ? site->heard : site->report, report);
 }
 
 static void save(void *context, const struct site_report *own)
@@ -238,6 +240,7 @@ static void ask(void *context, const struct site_report *own,
     failover = agent_of(far);
     if (is_unlucky(10) || !failover_site_hear(&failover, own))
         return;
+    site_report_print(own, far->site->heard);
     if (far->site->record.site.role == SITE_TAKING && !is_unlucky(2))
         run(far, MONITOR);
     if (failover_site_report(&failover, &answer) && !is_unlucky(10))
@@ -284,7 +287,8 @@ static bool order(struct site *site, enum site_order what,
 {
     struct record record = site->record;
 
-    if (site->off || site_order(&record, what, until) != SITE_DONE)
+    if (site->off ||
+        site_order(&record, what, until, model.now_ms) != SITE_DONE)
         return false;
     SAY("%c: order %d\n", site->name, what);
     store(site, &record);
@@ -335,6 +339,26 @@ static void give_up_other(struct site *site)
     memset(model.late, 0, sizeof model.late);
 }
 
+/* A standby site that was replaced by another one still calls. */
+static void haunt(struct failover *failover, const struct record *record)
+{
+    struct record former = {.term = 1, .site = record->site};
+    struct site_report report = {.term = 0};
+
+    if (record->site.role != SITE_OFFERED &&
+        record->site.role != SITE_RECALLING)
+        return;
+    former.site.role = SITE_STANDBY;
+    former.site.pair--;
+    former.site.move--;
+    site_report_update(&report, record);
+    site_hear(&former, &report, true);
+    if (former.site.role == SITE_TAKING)
+        model_breaks("two sites take one offer");
+    site_report_update(&report, &former);
+    failover_site_hear(failover, &report);
+}
+
 static void disturb(struct site_node *node)
 {
     struct site *site = node->site;
@@ -360,6 +384,8 @@ static void disturb(struct site_node *node)
         order(site, SITE_ORDER_CANCEL, NULL);
     else if (what < 27)
         order(site, site->given_up ? SITE_ORDER_FOLLOW : SITE_ORDER_OPEN, NULL);
+    else if (what < 28)
+        haunt(&failover, &site->record);
     else if (site_report_parse(
                  model.late[site - world.sites][model_chance(LATE)], &late))
         failover_site_hear(&failover, &late);
@@ -459,6 +485,30 @@ static void pair(void)
     used->precious = false;
 }
 
+/* The relay fails while the sites are apart, and a node returns that has been off for long. */
+static void return_stale(struct site *site)
+{
+    struct site_node
+        *relay = promoted(site),
+        *stale = &site->nodes[(size_t)(relay - site->nodes + 1) % NODES];
+    struct site_node *current =
+        &site->nodes[(size_t)(relay - site->nodes + 2) % NODES];
+
+    stale->busy = true;
+    end_server(stale, true);
+    for (int i = 0; i < FAULT_STEPS; i++)
+        step();
+    world.cut = true;
+    end_server(relay, true);
+    stale->runs = stale->promoted = true;
+    run(current, NOTIFY);
+    stale->busy = false;
+    run(stale, PROMOTE);
+    if (record_is_primary(&site->record, stale->name) &&
+        stale->len < current->len)
+        model_breaks("a stale node is the relay beside a current one");
+}
+
 static void run_seed(uint64_t seed)
 {
     struct site *active;
@@ -488,6 +538,8 @@ static void run_seed(uint64_t seed)
             model_breaks("a move fails, or needs a copy");
     }
     world.calm = false;
+    if (world.broken == NULL && site_servers_other(active)->count == NODES)
+        return_stale(site_servers_other(active));
     for (int round = 0; round < ROUNDS && world.broken == NULL; round++) {
         world.faults = true;
         for (int i = 0; i < FAULT_STEPS; i++)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agents/database/flow/record_store.h"
+#include "lib/event.h"
 #include "tools/commands/confirm.h"
 #include "tools/facts/reports.h"
 #include "tools/output/findings.h"
@@ -104,8 +105,8 @@ static int write_order(struct run *run)
             return report_failure(COMMAND_UNDECIDED, "%s; nothing was changed",
                                   run->store.why);
         struct record next = run->plan.record;
-        if (site_order(&next, run->plan.order, &shown.own.position) ==
-                SITE_REFUSED ||
+        if (site_order(&next, run->plan.order, &shown.own.position,
+                       event_now_ms()) == SITE_REFUSED ||
             (run->plan.order == SITE_ORDER_PROMOTE &&
              !is_as_shown(&run->plan.sites, &shown)))
             break;

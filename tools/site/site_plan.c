@@ -110,7 +110,7 @@ bool site_plan_make(const struct site_plan *plan, json_t *result)
     const struct group *group = plan->group;
     const struct record_site *site = &plan->record.site;
     struct record next = plan->record;
-    enum site_answer answer = site_order(&next, plan->order, NULL);
+    enum site_answer answer = site_order(&next, plan->order, NULL, 0);
 
     tree_string(result, "summary",
                 answer != SITE_ALREADY ? summaries[plan->order]

@@ -44,9 +44,9 @@ static void save_key(struct action *action, const char *key,
     GROUP_ASK(store, "SET", GROUP_KEY(store, key, NULL), text);
 }
 
-static void load(void *context, struct site_report *own)
+static void load(void *context, bool other, struct site_report *report)
 {
-    load_key(context, SITE_KEY, own);
+    load_key(context, other ? SITE_OTHER_KEY : SITE_KEY, report);
 }
 
 static void save(void *context, const struct site_report *own)
@@ -54,7 +54,7 @@ static void save(void *context, const struct site_report *own)
     struct action *action = context;
     struct site_report old;
 
-    load(action, &old);
+    load(action, false, &old);
     if (old.role != own->role)
         ocf_log(action->ocf, LOG_NOTICE, "this site's role is now: %s",
                 record_role_name(own->role));
@@ -72,11 +72,12 @@ static void ask(void *context, const struct site_report *own,
                  budget_soon_ms(action->ocf, BUDGET_PROGRESS, ANSWER_MS),
                  other->why) != 0)
         return;
-    if (site_report_parse(answer, other))
-        save_key(action, SITE_OTHER_KEY, other);
-    else
+    if (!site_report_parse(answer, other))
         snprintf(other->why, sizeof other->why,
                  "its answer cannot be read: upgrade this site");
+    else if (other->pair == own->pair || other->role == SITE_NONE ||
+             own->role == SITE_NONE)
+        save_key(action, SITE_OTHER_KEY, other);
 }
 
 static void note(void *context, enum failover_site_event event)
@@ -158,7 +159,7 @@ static bool is_due(struct action *action)
         return false;
     if (record.site.role != SITE_DEPOSED)
         return record.site.role == SITE_TAKING;
-    load(action, &own);
+    load(action, false, &own);
     return own.role != SITE_DEPOSED;
 }
 
@@ -222,11 +223,11 @@ void contact_answer(struct ocf *ocf, const char *report, struct buf *answer)
     }
     action_begin_apart(&action, ocf);
     attach(&action);
-    if (failover_site_hear(&action.failover, &other)) {
-        save_key(&action, SITE_OTHER_KEY, &other);
+    if (failover_site_hear(&action.failover, &other))
         hasten(&action);
-    }
     if (failover_site_report(&action.failover, &own)) {
+        if (other.pair == own.pair || own.role == SITE_NONE)
+            save_key(&action, SITE_OTHER_KEY, &other);
         site_report_print(&own, text);
         buf_printf(answer, "%s", text);
     } else {

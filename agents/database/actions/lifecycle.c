@@ -96,8 +96,8 @@ static int monitor_exit_code(const struct action *action,
     case FAILOVER_DONE:
         return promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
     case FAILOVER_WAITS:
-        if (promoted && action->failover.relays &&
-            action->failover.state == HEALTH_COPYING)
+        /* The site's report has that. A relay's copy is no failure. */
+        if (promoted && action->failover.relays)
             return OCF_RUNNING_PROMOTED;
         return degraded(action, "read-only: ", action->failover.why, promoted);
     case FAILOVER_BUSY:

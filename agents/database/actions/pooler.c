@@ -149,11 +149,14 @@ void pooler_resume(struct action *action)
                        ? list_poolers(action->ocf, text, poolers)
                        : 0;
 
+    if (action->failover.relays)
+        setenv("HOTWARM_SITE", "standby", 1);
     for (size_t i = 0; i < count; i++) {
         if (action->failover.opened ||
             read_debt(&action->store, poolers[i]).owed)
             start(action->ocf, true, i, poolers[i]);
     }
+    unsetenv("HOTWARM_SITE");
 }
 
 bool pooler_lacks_resume(const struct ocf *ocf)

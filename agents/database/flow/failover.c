@@ -21,7 +21,7 @@ enum failover_result failover_wait_for(struct failover *failover,
 
 static void note_informed(struct failover *failover)
 {
-    if (failover->site != NULL && !failover->informed)
+    if (failover->site != NULL)
         failover->site->note(failover->online_context, FAILOVER_SITE_INFORMED);
     failover->informed = true;
 }
@@ -136,6 +136,7 @@ bool failover_another_serves(struct failover *failover)
 /* A server that has restarted may not know its newest commit, so that is kept while the data have it. */
 static void publish_site(struct failover *failover, const struct record *record)
 {
+    const struct record_node *node = record_get(record, failover->self);
     bool works = failover->state == HEALTH_PRIMARY &&
                  record_is_primary(record, failover->self);
     struct site_report old, own = {.role = record->site.role,
@@ -143,7 +144,7 @@ static void publish_site(struct failover *failover, const struct record *record)
                                    .position = *record_noted(record),
                                    .lag = {-1, -1, -1}};
 
-    failover->site->load(failover->online_context, &old);
+    failover->site->load(failover->online_context, false, &old);
     snprintf(own.node, sizeof own.node, "%s", failover->self);
     snprintf(own.why, sizeof own.why, "%s",
              !works               ? failover->why
@@ -154,6 +155,12 @@ static void publish_site(struct failover *failover, const struct record *record)
     if (record_is_primary(record, failover->self) &&
         position_has(&failover->position, &own.position))
         own.position = failover->position;
+    else if (failover->relays && record_is_final(record, node) &&
+             !node->empty && !node->foreign)
+        own.position = node->position;
+    if (own.sound && failover->writable &&
+        !position_has(&failover->position, &failover->relayed))
+        own.lacks = failover->relayed;
     if (works && !failover->writable)
         own.lag = failover->lag;
     if (own.lag.commit_ms < 0 && position_has(&own.position, &old.position))
@@ -453,7 +460,7 @@ enum failover_result failover_report(struct failover *failover, bool ending,
             return FAILOVER_UNKNOWN;
         record = old;
         if (record.term == 0 && failover->founds)
-            site_found(&record);
+            site_found(&record, failover->now_ms);
         if (result == FAILOVER_DONE)
             decision_report(&record, failover->self, &data);
         record.ending = record.ending ||

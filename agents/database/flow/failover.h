@@ -94,8 +94,8 @@ struct failover_site {
     /* Sends this site's report. Without an answer, it sets only `why` of *other. */
     void (*ask)(void *context, const struct site_report *own,
                 struct site_report *other);
-    /* This site's stored report; an empty one after a failure. */
-    void (*load)(void *context, struct site_report *own);
+    /* The stored report of this site, or of the other; an empty one after a failure. */
+    void (*load)(void *context, bool other, struct site_report *report);
     void (*save)(void *context, const struct site_report *own);
     void (*note)(void *context, enum failover_site_event event);
 };
@@ -143,6 +143,8 @@ struct failover {
     /* Of a relay in HEALTH_PRIMARY. "": it follows the other site. */
     char relay_trouble[SITE_WHY_BYTES];
     struct site_lag lag;
+    struct position
+        relayed; /* the other site had it before `position` was read */
     /* Of failover_publish. `primary` is the record's; `serves`: it has reported that it takes
      * writes, and is not about to be replaced. */
     enum failover_successor successor;

@@ -52,6 +52,16 @@ bool failover_copy_can_send(const struct record *record, const char *name)
             (!node->empty && node->had.count == 0));
 }
 
+/* A standby that is only too far behind its relay needs nothing from the other site. */
+static bool may_rewind(const struct record *record,
+                       const struct record_node *own, const char *source)
+{
+    if (!site_is_standby(record))
+        return !record->ending;
+    return strcmp(source, SITE_NODE) == 0 ||
+           !position_has(record_noted(record), &own->position);
+}
+
 /* Records that the data are being replaced, and their position: a member may have
  * acknowledged writes that the copy lacks. */
 static enum failover_result begin_copy(struct failover *failover,
@@ -90,7 +100,7 @@ static enum failover_result begin_copy(struct failover *failover,
         own->copies = record.term;
         rc = failover_write_record(failover, STATE_ON_COPY, &old, &record);
     } while (rc == EAGAIN);
-    if (rc == 0 && (!record.ending || site_is_standby(&record)) &&
+    if (rc == 0 && may_rewind(&record, own, source) &&
         failover->driver->allow_rewind != NULL)
         failover->driver->allow_rewind(failover->driver_context);
     return failover_write_result(rc);

@@ -273,6 +273,13 @@ enum failover_result failover_monitor_primary(struct failover *failover)
         site_is_standby(&record) &&
         record_is_primary(&record, failover->self) && !record.ending)
         return failover_site_lead(failover);
+    if (failover->site != NULL) {
+        struct site_report other;
+
+        failover->site->load(failover->online_context, true, &other);
+        if (other.role == SITE_STANDBY)
+            failover->relayed = other.position;
+    }
     result = failover_driver_result(failover,
                                     failover_monitor_server(failover, &status));
     if (result != FAILOVER_DONE)

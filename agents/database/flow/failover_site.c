@@ -49,7 +49,8 @@ static int hear(struct failover *failover, const struct site_report *other,
         if (failover_read_view(failover, &view) != 0)
             return 1;
         *record = view.record;
-        if ((record->site.role == SITE_NONE && find_older(&view) != NULL) ||
+        if ((other->epoch == 0 && record->site.role == SITE_NONE &&
+             find_older(&view) != NULL) ||
             !site_hear(record, other, fresh))
             return 0;
         rc = failover_write_record(failover, STATE_ON_UPDATE, &view.record,
@@ -68,12 +69,21 @@ bool failover_site_hear(struct failover *failover,
 
 bool failover_site_report(struct failover *failover, struct site_report *own)
 {
+    const struct record_node *relay;
     struct fitness_view view;
 
-    failover->site->load(failover->online_context, own);
+    failover->site->load(failover->online_context, false, own);
     if (failover_read_view(failover, &view) != 0)
         return false;
     site_report_update(own, &view.record);
+    relay = record_get(&view.record, own->node);
+    if (site_is_standby(&view.record) && relay != NULL &&
+        view.health[relay - view.record.nodes].state == HEALTH_UNKNOWN) {
+        own->sound = false;
+        own->lag.bytes = own->lag.ms = -1;
+        snprintf(own->why, sizeof own->why, "%s is stopped, or not monitored",
+                 relay->name);
+    }
     if (own->role == SITE_NONE && find_older(&view) != NULL)
         snprintf(own->why, sizeof own->why,
                  "%s has not reported that it supports a second site. After an "
@@ -98,7 +108,12 @@ static int call(struct failover *failover, struct record *record,
         return 1;
     if (failover->site != NULL)
         failover->site->ask(failover->online_context, &own, other);
-    return hear(failover, other, true, record);
+    if (hear(failover, other, true, record) != 0)
+        return 1;
+    if (other->role != SITE_NONE && other->pair != record->site.pair)
+        *other =
+            (struct site_report){.why = "it is paired with a different site"};
+    return 0;
 }
 
 bool failover_site_call(struct failover *failover)
@@ -124,7 +139,7 @@ static void explain_source(const struct site_report *other,
     snprintf(why, SITE_WHY_BYTES, "cannot follow " SITE_NODE ": %.450s",
              other->why[0] != '\0' && other->role != SITE_STANDBY
                  ? other->why
-                 : "it takes no writes");
+                 : "it has not reported that it takes writes");
 }
 
 /* FAILOVER_DONE: the copy is complete, and reported. */
@@ -137,11 +152,41 @@ static enum failover_result copy(struct failover *failover)
     return failover_copy_receive(failover, &decision);
 }
 
+/* A node that cannot get what another one here has gives way to that. True: *result is set. */
+static bool is_outdone(struct failover *failover, enum failover_result *result)
+{
+    struct fitness_view view;
+    const struct record *record = &view.record;
+    const struct record_node *own;
+
+    *result = FAILOVER_UNKNOWN;
+    if (failover_read_view(failover, &view) != 0 ||
+        (own = record_get(record, failover->self)) == NULL)
+        return true;
+    for (size_t i = 0;
+         i < record->count && state_of(record, own) == STATE_REPORTED; i++) {
+        const struct record_node *node = &record->nodes[i];
+
+        if (failover->policy.absent[i] || failover->policy.forgot[i] ||
+            !site_has_more(record, node, own) ||
+            !position_has(&node->position, &own->position))
+            continue;
+        failover->policy.forgot[i] = true;
+        failover->driver->fetch(failover->driver_context, node->name,
+                                &node->position);
+        *result = failover_demote(failover, true);
+        return true;
+    }
+    *result = waits(failover, "another node of this site has newer data");
+    return fitness_gives_way(&view);
+}
+
 /* For a node that has reported. FAILOVER_DONE: read the record again. */
 static enum failover_result begin_relay(struct failover *failover,
                                         const struct record *record)
 {
     const struct record_node *own = record_get(record, failover->self);
+    enum failover_result result;
     bool spoilt =
         own->diverged || (own->copies > 0 && record->site.role != SITE_TAKING);
     struct site_report other;
@@ -152,6 +197,8 @@ static enum failover_result begin_relay(struct failover *failover,
         decision_explain_foreign(own, &failover->policy, failover->why);
         return FAILOVER_WAITS;
     }
+    if (is_outdone(failover, &result))
+        return result;
     if (spoilt || own->empty) {
         if (call(failover, &next, &other) != 0)
             return FAILOVER_UNKNOWN;
@@ -170,8 +217,14 @@ static enum failover_result begin_relay(struct failover *failover,
 
 /* The relay's position was read before the other site answered, so it has no write of a later term. */
 static bool needs_copy(const struct driver_status *status,
-                       const struct position *theirs)
+                       const struct site_report *other)
 {
+    const struct position *theirs = &other->position;
+
+    /* A server that accepts any source may have added their writes to its own, and only seem ahead. */
+    if (other->lacks.count > 0 &&
+        position_has(&status->position, &other->lacks))
+        return true;
     if (!position_has_imports(&status->position, theirs))
         return !position_is_importing(theirs);
     return status->refused ||
@@ -241,7 +294,7 @@ static enum failover_result relay(struct failover *failover)
         return failover_demote(failover, false);
     if (record.site.role != SITE_STANDBY || !leads(failover, &record))
         return FAILOVER_DONE;
-    return is_source(&record, &other) && needs_copy(&status, &other.position)
+    return is_source(&record, &other) && needs_copy(&status, &other)
                ? copy(failover)
                : follow(failover, &record, &status, &other);
 }
@@ -379,9 +432,15 @@ static enum failover_result move(struct failover *failover)
         return FAILOVER_UNKNOWN;
     if (record.site.role != SITE_CLOSING)
         return FAILOVER_DONE;
-    if (other.role != SITE_STANDBY || !other.sound) {
+    result = failover_driver_result(failover,
+                                    failover_monitor_server(failover, &status));
+    if (result != FAILOVER_DONE)
+        return result;
+    if (other.role != SITE_STANDBY || !other.sound ||
+        !position_has(&other.position, &record.base) ||
+        !position_has(&status.position, &other.position)) {
         next = record;
-        site_order(&next, SITE_ORDER_CANCEL, NULL);
+        site_order(&next, SITE_ORDER_CANCEL, NULL, 0);
         return failover_write_result(
             failover_write_record(failover, STATE_ON_UPDATE, &record, &next));
     }
@@ -423,8 +482,7 @@ bool failover_site_admits(const struct failover *failover,
                           const struct record *record)
 {
     return site_may_open(record) &&
-           (record->site.role == SITE_NONE || failover->site == NULL ||
-            failover->informed || failover->writable);
+           (failover->site == NULL || failover->informed || failover->writable);
 }
 
 static enum failover_result advance(struct failover *failover,
@@ -450,6 +508,12 @@ static enum failover_result advance(struct failover *failover,
         break;
     default:
         return stay_closed(failover, record->site.role);
+    }
+    /* The record may have been created anew, at a site that was the standby. */
+    if (!failover_site_admits(failover, record) &&
+        record->site.role == SITE_NONE) {
+        failover->informed = failover_site_call(failover);
+        return failover->informed ? FAILOVER_DONE : FAILOVER_UNKNOWN;
     }
     if (!failover_site_admits(failover, record)) {
         site_doubt(&next);

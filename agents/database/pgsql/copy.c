@@ -19,6 +19,7 @@
 #include "agents/database/pgsql/script.h"
 #include "agents/database/report/copy_attempts.h"
 #include "agents/database/report/details.h"
+#include "agents/database/site/link_protocol.h"
 #include "agents/database/support/copy_job.h"
 #include "agents/database/support/old_data.h"
 
@@ -69,6 +70,9 @@ static int start(void *context)
     argv_add(&argv, "lsn=%s", backup->end.lsn);
     if (ocf_number(ocf, PGSQL_COPY_IN_PLACE) != 0)
         argv_add(&argv, "in_place=true");
+    /* A slot would let a slow link fill the other site's disk. */
+    if (strstr(backup->source, LINK_TO_SERVER) != NULL)
+        argv_add(&argv, "slot=false");
     argv_add(&argv, "command=%s", ocf_text(ocf, PGSQL_COPY_COMMAND));
     argv_add(&argv, "restore=%s", ocf_text(ocf, PGSQL_RESTORE));
     if (pgsql_paths_has(paths, PGSQL_FILE("rewinds")))

@@ -214,7 +214,10 @@ static void diagnose(const struct pgsql_session *session,
     const struct pgsql_conn *row = session->conn;
     const char *slot = pgsql_conn_text(row, "slot");
     const char *event = pgsql_conn_text(row, "waits");
-    uint64_t mb = pgsql_conn_number(row, "behind") >> 20;
+    /* The other site's lag is reported as such. */
+    uint64_t mb = pgsql_site_is_node(status->source)
+                      ? 0
+                      : pgsql_conn_number(row, "behind") >> 20;
 
     if (now->paused && pgsql_standby_settings_are_outgrown(session)) {
         status->stopped = true;

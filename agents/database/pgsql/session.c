@@ -242,7 +242,8 @@ int pgsql_session_shut_down(struct pgsql_session *session)
     uint64_t until_ms = ocf_now_ms() + SENDERS_MS;
     pid_t child;
 
-    if (session->conn != NULL && session->site != SITE_CLOSING)
+    if (session->conn != NULL && ocf_given(session->ocf, DATABASE_SITE_NODES) &&
+        session->site != SITE_CLOSING)
         pgsql_conn_query(
             session->conn,
             "SELECT pg_terminate_backend(pid) FROM pg_stat_get_activity(NULL) "

@@ -10,6 +10,7 @@
 #include "agents/database/pgsql/installation.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/script.h"
+#include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/slot_copies.h"
 #include "agents/database/pgsql/slot_list.h"
 #include "agents/database/pgsql/slots.h"
@@ -124,6 +125,13 @@ bool pgsql_shutdown_close_early(void *context, struct position *last)
     struct pgsql_control control;
 
     if (!is_primary(session) || !pgsql_installation_is_tested(&session->paths))
+        return false;
+    /* Otherwise the other site may have to fetch, for which this server must run. */
+    if (!PGSQL_CONN_HOLDS(
+            session->conn,
+            "EXISTS (SELECT FROM pg_stat_replication WHERE application_name = "
+            "'" PGSQL_SITE_NAME
+            "' AND state = 'streaming' AND coalesce(flush_lag, '0') < '2 s')"))
         return false;
     pgsql_slot_copies_store(session);
     if (pgsql_status_position(session, last) != 0 || !shut_down(session))

@@ -1,10 +1,14 @@
 #include "agents/database/pgsql/upkeep.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+
 #include "agents/database/pgsql/account.h"
 #include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/full_disk.h"
 #include "agents/database/pgsql/hba.h"
 #include "agents/database/pgsql/param.h"
+#include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/slot_copies.h"
 #include "agents/database/pgsql/slots.h"
 #include "agents/database/pgsql/standby_settings.h"
@@ -50,6 +54,26 @@ static bool resume_restoring(struct pgsql_session *session)
            pgsql_session_reload(session);
 }
 
+/* After a long cut, a standby site may need the archive for hours. */
+static bool is_restoring(const struct pgsql_session *session, uint64_t lsn)
+{
+    enum { STILL_MS = 30000 };
+    uint64_t noted, since_ms, now_ms = ocf_now_ms();
+    char text[48];
+
+    if (!pgsql_site_is_standby(session) ||
+        !ocf_given(session->ocf, PGSQL_RESTORE))
+        return false;
+    smallfile_read(&session->paths.dir, PGSQL_FILE("restored"), text,
+                   sizeof text);
+    if (sscanf(text, "%" SCNu64 " %" SCNu64, &noted, &since_ms) == 2 &&
+        noted == lsn)
+        return now_ms - since_ms < STILL_MS;
+    snprintf(text, sizeof text, "%" PRIu64 " %" PRIu64 "\n", lsn, now_ms);
+    return smallfile_write(&session->paths.dir, PGSQL_FILE("restored"), text) ==
+           0;
+}
+
 static void tend_after(struct pgsql_session *session,
                        struct driver_status *status)
 {
@@ -63,7 +87,9 @@ static void tend_after(struct pgsql_session *session,
         pgsql_slots_follow(session, status->source);
     } else if (status->source[0] != '\0') {
         /* The archive may have the WAL that the source has removed. */
-        if (status->refused && resume_restoring(session))
+        if (status->refused &&
+            (resume_restoring(session) ||
+             is_restoring(session, status->position.parts[0].last)))
             status->refused = false;
         pgsql_slot_copies_keep_wal(session, NULL);
     }

@@ -85,14 +85,6 @@ bool fitness_may_copy_import(const struct fitness_view *view, char *why,
 
 /* --- promotion scores --- */
 
-static bool can_relay(const struct fitness_view *view, const char *name)
-{
-    const struct record_node *node = record_get(&view->record, name);
-
-    return node != NULL && !node->empty && !node->diverged &&
-           !node_list_has(view->policy->nofailover, name);
-}
-
 static enum verdict verdict_for(const struct fitness_view *view,
                                 const char *node,
                                 const struct decision_policy *policy)
@@ -100,7 +92,10 @@ static enum verdict verdict_for(const struct fitness_view *view,
     struct decision decision;
 
     if (site_is_standby(&view->record))
-        return can_relay(view, node) && !can_relay(view, view->self)
+        return !node_list_has(policy->nofailover, node) &&
+                       site_has_more(&view->record,
+                                     record_get(&view->record, node),
+                                     record_get(&view->record, view->self))
                    ? VERDICT_GO
                    : VERDICT_WAIT;
     decision_promote(&view->record, node, policy, &decision);

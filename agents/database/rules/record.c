@@ -227,6 +227,8 @@ static bool parse_line(struct record *record, char *line)
         return false;
     if (strcmp(key, "node") == 0)
         return parse_node(record, line);
+    if (strcmp(key, "pair") == 0)
+        return parse_number(line, &record->site.pair);
     if (strcmp(key, "site") == 0)
         return parse_site(&record->site, line);
     if (strcmp(key, "base") == 0)
@@ -404,6 +406,8 @@ void record_print(const struct record *record, char text[RECORD_TEXT_BYTES])
                    roles[site->role], site->side, site->epoch, site->move,
                    site->skipped, position);
     }
+    if (site->pair > 0)
+        buf_printf(&all, "pair %" PRIu64 "\n", site->pair);
     if (record->changing) {
         position_print(&record->confirm, position);
         buf_printf(&all, "change %u %s\n", record->next_acks, position);

@@ -31,9 +31,10 @@
  *      received node3 4:1102       node3 acknowledges nothing more, and is still applying its
  *                                  backlog up to this position
  *
- *   With a second site (site.h) it has format 2, which older agents refuse, and one more line:
+ *   With a second site (site.h) it has format 2, which older agents refuse, and more lines:
  *
  *      site taking 1 2 6 3 4:1102    role, side, epoch, move, skipped, until
+ *      pair 1798246800000
  *
  *   `received` is written only while the term is ending, when no standby begins to follow. So it
  *   is gone before that node acknowledges again. Any write by an older agent drops it too.
@@ -109,9 +110,10 @@ enum site_role {
 
 struct record_site {
     enum site_role role;
-    uint64_t side;    /* 0 at one site, and 1 at the other */
-    uint64_t epoch;   /* 0: it has not heard from the other site yet */
-    uint64_t move;    /* the last offer that it has made, taken or given up */
+    uint64_t pair;  /* the same at both sites: when the newer one was founded */
+    uint64_t side;  /* 0 at one site, and 1 at the other */
+    uint64_t epoch; /* 0: it has not heard from the other site yet */
+    uint64_t move;  /* the last offer that it has made, taken or given up */
     uint64_t skipped; /* see site_term_name */
     struct position until;
 };

@@ -109,6 +109,8 @@ bool site_report_parse(const char *text, struct site_report *report)
         !position_parse(find(text, "position", value, sizeof value),
                         &read.position))
         return false;
+    read.pair = strtoull(find(text, "pair", value, sizeof value), NULL, 10);
+    position_parse(find(text, "lacks", value, sizeof value), &read.lacks);
     find(text, "node", read.node, sizeof read.node);
     find(text, "why", read.why, sizeof read.why);
     *report = read;
@@ -119,19 +121,21 @@ bool site_report_parse(const char *text, struct site_report *report)
 void site_report_print(const struct site_report *report,
                        char text[SITE_REPORT_BYTES])
 {
-    char position[POSITION_TEXT_BYTES];
+    char position[POSITION_TEXT_BYTES], lacks[POSITION_TEXT_BYTES];
 
     position_print(&report->position, position);
-    snprintf(
-        text, SITE_REPORT_BYTES,
-        "side %" PRIu64 "\nepoch %" PRIu64 "\nmove %" PRIu64 "\nterm %" PRIu64
-        "\nname %" PRIu64
-        "\nnode %s\nposition %s\nsound %d\nwhy %.*s\nlag_bytes %" PRId64
-        "\nlag_ms %" PRId64 "\ncommit %" PRId64 "\nat %" PRIu64 "\nrole %s\n",
-        report->side, report->epoch, report->move, report->term, report->name,
-        report->node, position, report->sound, (int)strcspn(report->why, "\n"),
-        report->why, report->lag.bytes, report->lag.ms, report->lag.commit_ms,
-        report->at_ms, record_role_name(report->role));
+    position_print(&report->lacks, lacks);
+    snprintf(text, SITE_REPORT_BYTES,
+             "lacks %s\npair %" PRIu64 "\nside %" PRIu64 "\nepoch %" PRIu64
+             "\nmove %" PRIu64 "\nterm %" PRIu64 "\nname %" PRIu64
+             "\nnode %s\nposition %s\nsound %d\nwhy %.*s\nlag_bytes %" PRId64
+             "\nlag_ms %" PRId64 "\ncommit %" PRId64 "\nat %" PRIu64
+             "\nrole %s\n",
+             lacks, report->pair, report->side, report->epoch, report->move,
+             report->term, report->name, report->node, position, report->sound,
+             (int)strcspn(report->why, "\n"), report->why, report->lag.bytes,
+             report->lag.ms, report->lag.commit_ms, report->at_ms,
+             record_role_name(report->role));
 }
 
 void site_report_update(struct site_report *report, const struct record *record)
@@ -147,6 +151,7 @@ void site_report_update(struct site_report *report, const struct record *record)
         !record_is_primary(record, report->node))
         report->sound = false;
     report->role = site->role;
+    report->pair = site->pair;
     report->side = site->side;
     report->epoch = site->epoch;
     report->move = site->move;
@@ -173,7 +178,7 @@ static void set_role(struct record *record, enum site_role role)
 }
 
 enum site_answer site_order(struct record *record, enum site_order order,
-                            const struct position *until)
+                            const struct position *until, uint64_t now_ms)
 {
     static const enum site_role next[][SITE_ROLES] = {
         [SITE_ORDER_MOVE] = {[SITE_ACTIVE] = SITE_CLOSING,
@@ -204,6 +209,8 @@ enum site_answer site_order(struct record *record, enum site_order order,
     set_role(record, role);
     if (order != SITE_ORDER_PROMOTE)
         return SITE_DONE;
+    if (site->epoch < now_ms / 1000)
+        site->epoch = now_ms / 1000;
     site->epoch += site->epoch % 2 == site->side ? 2 : 1;
     site->move = 0;
     if (role == SITE_TAKING)
@@ -214,10 +221,11 @@ enum site_answer site_order(struct record *record, enum site_order order,
 }
 
 /* It has a term, so that any data that a node brings along are foreign. */
-void site_found(struct record *record)
+void site_found(struct record *record, uint64_t now_ms)
 {
-    *record =
-        (struct record){.term = 1, .ending = true, .site.role = SITE_STANDBY};
+    *record = (struct record){.term = 1,
+                              .ending = true,
+                              .site = {.role = SITE_STANDBY, .pair = now_ms}};
 }
 
 static bool is_in_charge(enum site_role role)
@@ -260,11 +268,14 @@ static void hear(struct record *record, const struct site_report *other,
 {
     struct record_site *site = &record->site;
 
-    if (site->role == SITE_NONE && other->role == SITE_STANDBY) {
-        if (other->epoch == 0)
-            *site = (struct record_site){.role = SITE_ACTIVE, .epoch = 2};
+    if (site->role == SITE_NONE && other->epoch == 0)
+        *site = (struct record_site){.role = SITE_ACTIVE, .epoch = 2};
+    if (site->role == SITE_NONE
+            ? other->role != SITE_STANDBY
+            : site->role == SITE_ACTIVE && other->epoch == 0)
+        site->pair = other->pair;
+    if (other->pair != site->pair)
         return;
-    }
     if (other->epoch > site->epoch) {
         if (site->epoch == 0)
             site->side = 1 - other->side;
@@ -289,8 +300,9 @@ bool site_hear(struct record *record, const struct site_report *other,
 
     if (record->term > 0 && other->role != SITE_NONE)
         hear(record, other, fresh);
-    return site->role != old.role || site->epoch != old.epoch ||
-           site->move != old.move || site->skipped != old.skipped ||
+    return site->role != old.role || site->pair != old.pair ||
+           site->epoch != old.epoch || site->move != old.move ||
+           site->skipped != old.skipped ||
            position_compare(&site->until, &old.until) != POSITION_SAME;
 }
 
@@ -308,6 +320,23 @@ void site_offer(struct record *record, const struct position *position)
 }
 
 /* --- the terms of a standby site --- */
+
+/* The last relay may have been rewound, so its own branch counts. */
+bool site_has_more(const struct record *record, const struct record_node *node,
+                   const struct record_node *own)
+{
+    if (node == NULL || node->empty || node->diverged)
+        return false;
+    if (own == NULL || own->empty || own->diverged)
+        return true;
+    if (!node->final || node->copies > 0 ||
+        strcmp(own->name, record->primary) == 0)
+        return false;
+    return position_compare(&own->position, &node->position) ==
+               POSITION_BEHIND ||
+           (position_has(&node->position, record_noted(record)) &&
+            !position_has(&own->position, record_noted(record)));
+}
 
 static void begin_term(struct record *record, struct record_node *own,
                        const struct position *position)

@@ -11,7 +11,10 @@
  *   Each offer has the next number, `move`. A standby site takes only an offer above its own
  *   number. So it gives up an offer by storing that number, for which RECALLING waits.
  *
- *   A promotion without an offer begins a higher `epoch`. A site that hears of one is DEPOSED.
+ *   A promotion without an offer begins a higher `epoch`. A site that hears of one is DEPOSED. Epochs
+ *   follow the clock, so that of two promotions that know nothing of each other, the later one counts.
+ *
+ *   A site acts only on reports of its `pair`. A new standby site takes the place of the former one.
  *
  *   At a standby site, the record's primary is the relay: it is read-only, and follows SITE_NODE. A
  *   member is a node whose data the relay continues. In all other roles the rules of decision.h
@@ -46,11 +49,13 @@ struct site_lag {
 /* What a site says of itself. As text, it has a line "NAME VALUE" for each field. */
 struct site_report {
     enum site_role role;
-    uint64_t side, epoch, move;
+    uint64_t pair, side, epoch, move;
     uint64_t term, name;          /* the record's, and its site_term_name */
     char node[RECORD_NAME_BYTES]; /* the promoted one */
     /* One that the primary has had in this term. Of an offer: it has every acknowledged write. */
     struct position position;
+    /* Of a primary: a position that the other site has reported, and that is not of its history. */
+    struct position lacks;
     bool sound; /* it takes writes, or follows the other site; else `why` */
     char why[SITE_WHY_BYTES];
     struct site_lag lag;
@@ -101,12 +106,12 @@ enum site_answer {
 
 /* `until` is for SITE_ORDER_PROMOTE, and may be NULL: a standby site does not open with less. */
 enum site_answer site_order(struct record *record, enum site_order order,
-                            const struct position *until);
+                            const struct position *until, uint64_t now_ms);
 
 /* --- the agents --- */
 
 /* Makes a record without a term that of a new standby site. */
-void site_found(struct record *record);
+void site_found(struct record *record, uint64_t now_ms);
 
 /* `fresh`: the report answers a question that was sent after the record was read. A record without a
  * site gets format 2 by this, so all nodes must be able to read that. True: *record has changed. */
@@ -118,6 +123,10 @@ void site_doubt(struct record *record);
 
 /* Of a CLOSING site whose primary has closed at `position`. */
 void site_offer(struct record *record, const struct position *position);
+
+/* Whether `node` has reported data of the site's history that `own` lacks. Either may be NULL. */
+bool site_has_more(const struct record *record, const struct record_node *node,
+                   const struct record_node *own);
 
 /* Begins a term with the relay `self`, which has reported its position. */
 void site_begin_relay(struct record *record, const char *self);

@@ -55,6 +55,7 @@ static void format_2(void **state)
     static const char stored[] = "format 2\nterm 4\nprimary node1\nacks "
                                  "0\nbase 3:1048\ncomplete 0\nending 0\n"
                                  "site taking 1 2 6 3 8:1102,3:1050\n"
+                                 "pair 1798246800000\n"
                                  "node node1 4 - 3:1048\n";
     static char text[RECORD_TEXT_BYTES];
     static struct record record;
