@@ -65,13 +65,13 @@ static int reload_agent(struct ocf *ocf)
 static int validate_all(struct ocf *ocf)
 {
     const struct database_kind *kind = ocf_kind(ocf);
-    char unused[2];
+    char why[LINK_WHY_BYTES];
 
     if (ocf_level(ocf) < 10)
         return OCF_SUCCESS;
     if (ocf_given(ocf, DATABASE_SITE_SECRET) &&
-        !link_password(ocf, unused, sizeof unused))
-        return OCF_ERR_INSTALLED;
+        *link_secret_fault(ocf, why) != '\0')
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED, "%s", why);
     return kind->check(ocf);
 }
 

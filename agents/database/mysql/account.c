@@ -87,15 +87,18 @@ static unsigned port_at(const struct database *database, const char *node)
         (unsigned)ocf_number(database->ocf, MYSQL_REPLICATION_PORT));
 }
 
-bool mysql_account_login_at(const struct database *database,
-                            struct mysql_conn *conn, const char *node,
-                            struct mysql_account_login *login)
+int mysql_account_login_at(const struct database *database,
+                           struct mysql_conn *conn, const char *node,
+                           struct mysql_account_login *login)
 {
     const struct ocf *ocf = database->ocf;
-    char password[MYSQL_PASSWORD_BYTES];
+    char password[MYSQL_PASSWORD_BYTES], why[LINK_WHY_BYTES];
 
     if (!find_password_at(ocf, node, password))
-        return false;
+        return strcmp(node, SITE_NODE) == 0
+                   ? database_trouble(database, "%s",
+                                      link_secret_fault(ocf, why))
+                   : 1;
     *login = (struct mysql_account_login){
         .host = database_address(database, node),
         .port = port_at(database, node),
@@ -105,11 +108,11 @@ bool mysql_account_login_at(const struct database *database,
     explicit_bzero(password, sizeof password);
     if (strcmp(node, SITE_NODE) == 0)
         login->user = login->clone_user = SITE_USER;
-    return true;
+    return 0;
 }
 
 struct mysql_conn *mysql_account_open_donor(const struct database *database,
-                                            const char *donor)
+                                            bool clones, const char *donor)
 {
     char user[MYSQL_USER_BYTES], password[MYSQL_PASSWORD_BYTES];
     struct mysql_conn_target target = {
@@ -123,7 +126,7 @@ struct mysql_conn *mysql_account_open_donor(const struct database *database,
     struct mysql_conn_failure failure;
     struct mysql_conn *conn = NULL;
 
-    snprintf(user, sizeof user, CLONE_USER,
+    snprintf(user, sizeof user, clones ? CLONE_USER : "%s",
              ocf_text(database->ocf, MYSQL_REPLICATION_USER));
     if (find_password_at(database->ocf, donor, password)) {
         conn = mysql_conn_open(&target, &failure);
@@ -307,12 +310,12 @@ static int create(const struct database *database, struct mysql_conn *conn,
                     mysql_conn_error(conn));
 }
 
-/* Without the secret the link does not run, and says why. That must not stop this site. */
+/* While the secret cannot be read, the account stays as it is. */
 static int admit_site(const struct ocf *ocf, struct mysql_conn *conn)
 {
     const struct mysql_dialect *dialect = mysql_dialect_of(conn);
     char password[MYSQL_PASSWORD_BYTES];
-    bool ok;
+    bool ok = true;
 
     if (link_is_set(ocf) && link_password(ocf, password, sizeof password)) {
         ok = mysql_dialect_exec(conn, dialect->unlock) &&
@@ -324,7 +327,7 @@ static int admit_site(const struct ocf *ocf, struct mysql_conn *conn)
                  dialect->clone_grants != NULL ? ", " : "",
                  dialect->clone_grants != NULL ? dialect->clone_grants : "");
         ok = mysql_dialect_exec(conn, dialect->lock) && ok;
-    } else {
+    } else if (!link_is_set(ocf)) {
         ok = mysql_account_drop(conn, "user=" SITE_USER
                                       " AND max_updates=" MYSQL_MARK);
     }

@@ -39,14 +39,14 @@ struct mysql_account_login {
     unsigned port;
 };
 
-/* False, with a reason. */
-bool mysql_account_login_at(const struct database *database,
-                            struct mysql_conn *conn, const char *node,
-                            struct mysql_account_login *login);
+/* Returns as a driver's functions do. */
+int mysql_account_login_at(const struct database *database,
+                           struct mysql_conn *conn, const char *node,
+                           struct mysql_account_login *login);
 
-/* Logs in to that node with the account for CLONE, within a few seconds. NULL on failure. */
+/* Logs in to that node with the account for CLONE or for replication, within a few seconds. NULL on failure. */
 struct mysql_conn *mysql_account_open_donor(const struct database *database,
-                                            const char *donor);
+                                            bool clones, const char *donor);
 
 /* Whether the accounts were created by an earlier version of the agent, which set no mark. */
 bool mysql_account_is_inherited(const struct ocf *ocf, struct mysql_conn *conn);

@@ -181,5 +181,6 @@ bool mysql_backlog_can_resume(const struct mysql_session *session,
            applies_unaided(session) && mysql_source_is_stopped(conn, "IO") &&
            strcmp(mysql_source_host(conn),
                   database_address(session->database, node)) == 0 &&
+           !mysql_source_has_old_port(session->ocf, conn) &&
            !applies_by(conn, 0);
 }

@@ -33,7 +33,6 @@
 enum { COMMAND_BYTES = 2048, PORT_MS = 2000, MEGABYTE = 1 << 20 };
 
 static const char COPIED[] = "hotwarm.copied", RATE[] = "hotwarm.rate";
-static const char KEY[] = "copy.key";
 
 #define ARGUMENTS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
@@ -276,7 +275,8 @@ static int steer(const struct mysql_session *session, const char *source,
            mysql_paths_write(ocf, MYSQL_IN_DATA, RATE, now) != 0;
 }
 
-/* The other site cannot read the record. It is asked until its offer has arrived. */
+/* The other site cannot read the record. It is asked until its offer has arrived. The end of a backup blocks
+ * commits for as long as the link takes, so a standby there is tried first. */
 static void pass_ticket(const struct database *database,
                         const struct smallfile_dir *dir,
                         char ticket[RECORD_TICKET_BYTES])
@@ -286,6 +286,9 @@ static void pass_ticket(const struct database *database,
 
     snprintf(question, sizeof question, LINK_ASK_COPY "%s", ticket);
     if (ticket[0] != '\0' && !smallfile_exists(dir, "offer") &&
+        (smallfile_exists(dir, "previous") ||
+         link_ask_follower(database->ocf, question, donor, sizeof donor,
+                           budget_end_ms(database, BUDGET_QUICK), why) != 0) &&
         link_ask(database->ocf, question, donor, sizeof donor,
                  budget_end_ms(database, BUDGET_QUICK), why) != 0)
         database_trouble(database, "cannot ask for the copy: %s", why);
@@ -307,7 +310,7 @@ int mysql_copy_receive(struct mysql_session *session, const char *donor,
 
     mysql_paths_file(session->ocf, MYSQL_IN_DATA, MYSQL_COPY_DIRECTORY, path);
     if (!smallfile_exists(&job.dir, "done") && !is_running(job.context))
-        rc = mysql_kept_writes_save(session);
+        rc = mysql_kept_writes_save(session, donor);
     if (rc == 0 && mysql_conn_is_mariadb(session->conn))
         rc = steer(session, donor, &job.dir);
     if (rc != 0)
@@ -432,11 +435,13 @@ int mysql_copy_send(const struct database *database, struct mysql_conn *conn,
                     const char *node, const char *ticket)
 {
     const struct ocf *ocf = database->ocf;
+    const char *key_name =
+        strcmp(node, SITE_NODE) == 0 ? "site.key" : "copy.key";
     const char *key = strchr(ticket, ':');
     char port[16], state[POSITION_TEXT_BYTES], login[MYSQL_PATH_BYTES],
         key_file[MYSQL_PATH_BYTES];
 
-    if (key == NULL || mysql_paths_share(ocf, KEY, key + 1) != 0 ||
+    if (key == NULL || mysql_paths_share(ocf, key_name, key + 1) != 0 ||
         !mysql_conn_exec(conn, "SELECT @@gtid_binlog_state AS s"))
         return 1;
     snprintf(
@@ -444,7 +449,7 @@ int mysql_copy_send(const struct database *database, struct mysql_conn *conn,
         database_port(database, node, (unsigned)strtoul(ticket, NULL, 10)));
     snprintf(state, sizeof state, "%s", mysql_conn_text(conn, "s"));
     mysql_paths_file(ocf, MYSQL_IN_RUN, MYSQL_LOGIN_OPTIONS, login);
-    mysql_paths_file(ocf, MYSQL_IN_RUN, KEY, key_file);
+    mysql_paths_file(ocf, MYSQL_IN_RUN, key_name, key_file);
     return run_script(ocf, "send",
                       ARGUMENTS(ocf_text(ocf, MYSQL_SOCKET),
                                 strcmp(node, SITE_NODE) == 0

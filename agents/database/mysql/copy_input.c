@@ -134,7 +134,7 @@ static int write_options(const struct mysql_session *session, const char *donor)
     if (mysql_paths_option(session->ocf, "early_plugin_load", plugins))
         add_option(&text, "early_plugin_load", plugins);
     /* If the donor does not answer, CLONE will say why. */
-    remote = mysql_account_open_donor(session->database, donor);
+    remote = mysql_account_open_donor(session->database, true, donor);
     if (remote != NULL)
         add_variables(remote, add_option, "Variable_name IN (" COMPARED ")",
                       &text);
@@ -152,7 +152,7 @@ int mysql_copy_input_clone(const struct mysql_session *session,
     char path[MYSQL_PATH_BYTES];
     struct buf text = {0};
 
-    if (!mysql_account_login_at(session->database, conn, donor, &login) ||
+    if (mysql_account_login_at(session->database, conn, donor, &login) != 0 ||
         write_options(session, donor) != 0)
         return 1;
     mysql_paths_file(ocf, MYSQL_IN_DATA, MYSQL_COPY_DIRECTORY "/new", path);

@@ -213,9 +213,12 @@ static int change_source(struct mysql_session *session, const char *node)
     const struct ocf *ocf = session->ocf;
     struct mysql_conn *conn = session->conn;
     struct mysql_account_login login;
+    const int rc =
+        mysql_account_login_at(session->database, conn, node, &login);
 
-    if (!mysql_account_login_at(session->database, conn, node, &login) ||
-        mysql_errant_follow(ocf, conn) != 0 || mysql_tail_forget(ocf) != 0)
+    if (rc != 0)
+        return rc;
+    if (mysql_errant_follow(ocf, conn) != 0 || mysql_tail_forget(ocf) != 0)
         return 1;
     /* A power cut may have corrupted the previous relay log and its info files. */
     if (mysql_source_query(conn) &&
@@ -535,7 +538,6 @@ static int promote(void *context, uint64_t term)
         !mysql_overrides_distrust(session->ocf, session->conn) ||
         !mysql_read_only_clear(session->database, session->conn, term))
         return mysql_session_fail(session, "cannot make the server read-write");
-    mysql_site_note_promotion(session->ocf);
     drop_copy(session);
     return 0;
 }

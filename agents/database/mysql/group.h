@@ -7,9 +7,4 @@
 /* False if the replica group does not answer within two seconds. Sets no reason. */
 bool mysql_group_read(const struct database *database, struct record *record);
 
-/* The position that the other site has last reported, if this one is its standby; else none. False
- * likewise. */
-bool mysql_group_read_followed(const struct database *database,
-                               struct position *position);
-
 #endif

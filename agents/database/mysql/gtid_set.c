@@ -190,6 +190,15 @@ static bool parse(const char *text, const char *whole, struct set *set)
     return true;
 }
 
+uint64_t mysql_gtid_set_writes(const char *set)
+{
+    struct set read;
+
+    parse(set, set, &read);
+    free(read.streams);
+    return read.writes;
+}
+
 uint64_t mysql_gtid_set_tagged(const char *set, const char *uuid)
 {
     struct set read;

@@ -29,6 +29,9 @@ enum { MYSQL_GTID_SET_MARK_BYTES = 64, MYSQL_GTID_SET_BYTES = 1 << 22 };
 /* Parses a set as the server prints it. False: it is malformed. */
 bool mysql_gtid_set_position(const char *set, struct position *position);
 
+/* How many GTIDs it has, without the marks. */
+uint64_t mysql_gtid_set_writes(const char *set);
+
 /* The highest number of that UUID without a tag, and how many GTIDs with a tag it has. */
 uint64_t mysql_gtid_set_highest(const char *set, const char *uuid);
 uint64_t mysql_gtid_set_tagged(const char *set, const char *uuid);

@@ -124,7 +124,7 @@ static bool find_earlier_import(const struct mysql_session *session,
 
     for (size_t i = 0; ok && !*found && i < count; i++) {
         struct mysql_conn *standby =
-            mysql_account_open_donor(session->database, names[i]);
+            mysql_account_open_donor(session->database, true, names[i]);
         const bool answered =
             standby != NULL &&
             mysql_conn_exec(standby,

@@ -6,7 +6,10 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "agents/database/mysql/account.h"
+#include "agents/database/mysql/copy.h"
 #include "agents/database/mysql/group.h"
+#include "agents/database/mysql/gtid_set.h"
 #include "agents/database/mysql/log_files.h"
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/user.h"
@@ -16,7 +19,6 @@
 
 enum {
     NOTE_BYTES = 4096,
-    UUID_BYTES = 36,
     FIRST_EVENT = 4,
     PREFIX_BYTES = sizeof "hotwarm-kept-01234567"
 };
@@ -24,13 +26,14 @@ enum {
 /* With more, the details would cut the command off. */
 enum { COMMAND_BYTES = 320 };
 
+#define EXPIRED "expired"
+
 static const char NOTE[] = "hotwarm-kept-note";
 
 struct writes {
     struct position own, theirs;
     uint64_t count;
-    struct buf gtids; /* MySQL: those without a tag */
-    bool tagged;
+    const char *gtids; /* MySQL; quoted */
     struct argv files;
     size_t first; /* the file in which they begin */
 };
@@ -56,32 +59,43 @@ static void count_mariadb(struct writes *writes)
     writes->count = mysql_position_writes(own) - mysql_position_writes(&sorted);
 }
 
-/* A full position has forgotten its oldest authors. */
-static void count_mysql(struct writes *writes)
+/* The agent's marks are no writes (gtid_set.h). */
+static bool count_mysql(struct mysql_conn *conn, const char *theirs,
+                        struct writes *writes)
 {
-    bool forgotten = false;
+    if (!mysql_conn_exec(
+            conn,
+            "SELECT TRIM(',' FROM "
+            "REGEXP_REPLACE(GTID_SUBTRACT(@@GLOBAL.gtid_executed, %s), "
+            "'[[:space:]]|[0-9a-f]{8}-[0-9a-f]{4}-f[^,]*,?', '')) AS gtids",
+            mysql_conn_quote(conn, theirs)))
+        return false;
+    writes->count = mysql_gtid_set_writes(mysql_conn_text(conn, "gtids"));
+    writes->gtids = mysql_conn_quoted(conn, "gtids");
+    return true;
+}
 
-    for (size_t i = 0; i < writes->own.count; i++) {
-        const struct position_part *part = &writes->own.parts[i];
-        const uint64_t theirs = position_last(&writes->theirs, part->author);
+/* The donor itself is asked: a report may be older than what this node has got from it. */
+static bool compare(const struct mysql_session *session, const char *donor,
+                    struct writes *writes)
+{
+    struct mysql_conn *remote = mysql_account_open_donor(
+        session->database, !mysql_conn_is_mariadb(session->conn), donor);
+    bool known = remote != NULL && mysql_dialect_state(remote) &&
+                 mysql_dialect_position(remote, &writes->theirs);
 
-        if (strlen(part->author) < UUID_BYTES || (theirs == 0 && forgotten))
-            continue;
-        forgotten = theirs > 0 && writes->theirs.count >= POSITION_FULL;
-        if (part->last <= theirs)
-            continue;
-        writes->count += part->last - theirs;
-        if (part->author[UUID_BYTES] != '\0')
-            writes->tagged = true;
-        else
-            buf_printf(&writes->gtids, "%s%s:%" PRIu64 "-%" PRIu64,
-                       writes->gtids.len > 0 ? "," : "", part->author,
-                       theirs + 1, part->last);
-    }
+    mysql_conn_set_deadline(session->conn, session->database->deadline_ms);
+    if (known && mysql_conn_is_mariadb(session->conn))
+        count_mariadb(writes);
+    else if (known)
+        known = count_mysql(session->conn, mysql_conn_text(remote, "all_gtids"),
+                            writes);
+    mysql_conn_close(remote);
+    return known;
 }
 
 /* Whether the files before `first` are known to have none of them. */
-static bool begins_before(struct mysql_conn *conn, struct writes *writes)
+static bool begins_before(struct mysql_conn *conn, const struct writes *writes)
 {
     const char *file =
         mysql_conn_quote(conn, basename(writes->files.words[writes->first]));
@@ -94,12 +108,11 @@ static bool begins_before(struct mysql_conn *conn, struct writes *writes)
                mysql_position_parse(mysql_conn_text(conn, "start"), "",
                                     &start) &&
                position_has(&writes->theirs, &start);
-    return !writes->tagged &&
-           mysql_conn_exec(conn, "SHOW BINLOG EVENTS IN %s LIMIT 1,1", file) &&
+    return mysql_conn_exec(conn, "SHOW BINLOG EVENTS IN %s LIMIT 1,1", file) &&
            mysql_conn_count(conn,
-                            "SELECT GTID_SUBSET('%s', "
+                            "SELECT GTID_SUBSET(%s, "
                             "GTID_SUBTRACT(@@GLOBAL.gtid_executed, %s))",
-                            buf_text(&writes->gtids),
+                            writes->gtids,
                             mysql_conn_quoted(conn, "Info")) == 1;
 }
 
@@ -152,66 +165,80 @@ static int directory_length(const char *data, const char *file)
                : (int)(basename(file) - file) - 1;
 }
 
-static int keep(const struct mysql_session *session, struct writes *writes)
+/* Returns as link_files, and adds the rest of the note. */
+static int keep_logs(const struct mysql_session *session,
+                     const struct writes *writes, struct buf *note)
 {
     const struct smallfile_dir data = mysql_paths_data(session->ocf);
     const char *first = writes->files.words[writes->first];
     char text[POSITION_TEXT_BYTES], prefix[MYSQL_PATH_BYTES + 32];
-    struct buf note = {0};
-    int error;
 
     position_print(&writes->own, text);
     snprintf(
         prefix, sizeof prefix, "%.*s/hotwarm-kept-%08" PRIx32 "-",
         directory_length(data.path, first), first,
         (uint32_t)mysql_position_hash(MYSQL_POSITION_HASH, text, strlen(text)));
-    buf_printf(&note, "%" PRIu64 " ", writes->count);
-    if (mysql_conn_is_mariadb(session->conn))
-        buf_printf(&note, "%zu", find_offset(&data, writes));
+    if (!begins_before(session->conn, writes))
+        buf_printf(note, "'" EXPIRED "' %s/" MYSQL_COPY_KEPT, data.path);
+    else if (writes->gtids == NULL)
+        buf_printf(note, "'%zu' %s%s", find_offset(&data, writes), prefix,
+                   basename(first));
     else
-        buf_printf(&note, "%s",
-                   writes->tagged ? "-" : buf_text(&writes->gtids));
-    buf_printf(&note, " %s%s\n", prefix, basename(first));
-    error = link_files(session->ocf, writes, prefix);
-    if (error == 0)
-        error = smallfile_write(&data, NOTE, buf_text(&note));
-    buf_free(&note);
-    if (error != 0)
-        return database_trouble(session->database, "cannot keep %.150s: %s",
-                                first, strerror(error));
-    ocf_log(session->ocf, LOG_NOTICE,
-            "%" PRIu64
-            " transactions that the other site lacks are kept in %s*",
-            writes->count, prefix);
-    return 0;
+        buf_printf(note, "%s %s%s",
+                   strlen(writes->gtids) + strlen(prefix) < COMMAND_BYTES
+                       ? writes->gtids
+                       : "'-'",
+                   prefix, basename(first));
+    return link_files(session->ocf, writes, prefix);
 }
 
-int mysql_kept_writes_save(const struct mysql_session *session)
+static int keep(const struct mysql_session *session, struct writes *writes)
 {
-    struct mysql_conn *conn = session->conn;
-    struct writes writes = {.count = 0};
-    int rc = 0;
+    const struct smallfile_dir data = mysql_paths_data(session->ocf);
+    struct buf note = {0};
+    int error;
 
-    if (!link_is_set(session->ocf))
+    if (!mysql_log_files_list(session->conn, &writes->files))
+        return mysql_session_fail(session, "cannot list the binary logs");
+    writes->first = writes->files.count - 1;
+    while (writes->first > 0 && !begins_before(session->conn, writes))
+        writes->first--;
+    buf_printf(&note, "%" PRIu64 " ", writes->count);
+    error = keep_logs(session, writes, &note);
+    if (error == 0)
+        error = smallfile_write(&data, NOTE, buf_text(&note));
+    if (error == 0)
+        ocf_log(session->ocf, LOG_NOTICE,
+                "%" PRIu64
+                " transactions that the other site lacks are kept in %s",
+                writes->count, strchr(buf_text(&note), '/'));
+    buf_free(&note);
+    argv_free(&writes->files);
+    return error == 0 ? 0
+                      : database_trouble(
+                            session->database,
+                            "cannot keep the binary logs before the copy: %s",
+                            strerror(error));
+}
+
+int mysql_kept_writes_save(const struct mysql_session *session,
+                           const char *donor)
+{
+    struct writes writes = {.count = 0};
+    struct record record;
+
+    if (!link_is_set(session->ocf) ||
+        (mysql_group_read(session->database, &record) &&
+         !site_is_standby(&record)))
         return 0;
-    if (!mysql_group_read_followed(session->database, &writes.theirs) ||
-        !mysql_dialect_state(conn) ||
-        !mysql_dialect_position(conn, &writes.own) ||
-        !mysql_log_files_list(conn, &writes.files))
-        return database_trouble(
-            session->database,
-            "cannot compare the data with those of the other site");
-    if (position_compare(&writes.own, &writes.theirs) == POSITION_DIVERGED)
-        (mysql_conn_is_mariadb(conn) ? count_mariadb : count_mysql)(&writes);
-    if (writes.count > 0) {
-        writes.first = writes.files.count - 1;
-        while (writes.first > 0 && !begins_before(conn, &writes))
-            writes.first--;
-        rc = keep(session, &writes);
-    }
-    argv_free(&writes.files);
-    buf_free(&writes.gtids);
-    return rc;
+    if (!mysql_dialect_state(session->conn) ||
+        !mysql_dialect_position(session->conn, &writes.own))
+        return mysql_session_fail(session, "cannot query the server");
+    if (!compare(session, donor, &writes))
+        return database_trouble(session->database,
+                                "cannot log in at %s, to compare the data",
+                                donor);
+    return writes.count > 0 ? keep(session, &writes) : 0;
 }
 
 /* --- telling the administrator --- */
@@ -224,8 +251,7 @@ static void add_command(struct details *details, const char *which,
 
     if (strchr(which, '-') == NULL)
         buf_printf(&command, "mariadb-binlog --start-position=%s", which);
-    else if (strcmp(which, "-") != 0 &&
-             strlen(which) + strlen(path) < COMMAND_BYTES)
+    else if (strcmp(which, "-") != 0)
         buf_printf(&command, "mysqlbinlog --include-gtids=%s", which);
     else
         buf_printf(&command, "mysqlbinlog");
@@ -244,12 +270,13 @@ void mysql_kept_writes_describe(struct details *details)
     int fd;
 
     if (!smallfile_read(&data, NOTE, note, sizeof note) ||
-        sscanf(note, "%23[0-9] %4095[-0-9a-f:,] %4095[^\n]", count, which,
+        sscanf(note, "%23[0-9] '%4095[-0-9a-z_:,]' %4095[^\n]", count, which,
                path) != 3 ||
         path[0] != '/' || (fd = mysql_paths_open(&data, path, O_RDONLY)) < 0)
         return;
     close(fd);
     details_add(details, "kept_path", path);
     details_add(details, "kept_transactions", count);
-    add_command(details, which, path);
+    if (strcmp(which, EXPIRED) != 0)
+        add_command(details, which, path);
 }

@@ -4,7 +4,8 @@
  *   The next copy deletes the data that this one replaces. So the binary logs with those
  *   transactions get second names, hotwarm-kept-ID-FILE, which only the administrator removes.
  *   DATADIR/hotwarm-kept-note has a line on the newest ones: their number, their offset in the first
- *   file (MariaDB) or their GTIDs (MySQL; "-": unknown), and that file.
+ *   file (MariaDB) or their GTIDs (MySQL; "-": too long), and that file. If the logs no longer have
+ *   them all, it names the replaced data instead.
  *
  * INVARIANTS (tests/ocf/run-mysql-sites)
  *   The copy does not begin before these names are on the disk.
@@ -15,8 +16,9 @@
 
 #include "agents/database/mysql/session.h"
 
-/* Before a copy. Does nothing except at a standby site. Returns 0, or EBUSY (database_trouble). */
-int mysql_kept_writes_save(const struct mysql_session *session);
+/* Before a copy. Does nothing except at a standby site. Returns as a driver's functions do. */
+int mysql_kept_writes_save(const struct mysql_session *session,
+                           const char *donor);
 
 /* Adds the note, while its file exists. */
 void mysql_kept_writes_describe(struct details *details);

@@ -66,9 +66,9 @@
  *   refusal          upkeep          the error that has ended replication; until that works again
  *   side             site            which of two sites this is
  *   connecting       site            the agent has started a relay; until its source accepts it
- *   unwritten        site            a promotion; until the monitor's empty write
+ *   reached          site_lag        when the relay last had all that the other site had reported
  *   rotated          site            the newest binary log when expiry was last checked
- *   copy.key         copy            the key of the last copy that this node sent
+ *   copy.key         copy            the key of the last copy that this node sent; site.key likewise
  *   log_bin_trust_function_creators  overrides  the agent has turned it on; until a promotion or start
  *
  *   In the server, it has accounts (account.h, login.h, lockout.h), marks in GTIDs (gtid_set.h),

@@ -10,12 +10,10 @@
 #include "agents/database/mysql/log_files.h"
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/session.h"
-#include "agents/database/mysql/sync.h"
 #include "agents/database/support/run_dir.h"
 
 #define SIDE "side"
 #define CONNECTING "connecting"
-#define UNWRITTEN "unwritten"
 #define ROTATED "rotated"
 
 #define RELAY "user='" MYSQL_SITE_USER "' AND command LIKE 'Binlog Dump%'"
@@ -83,12 +81,6 @@ void mysql_site_tend_relay(const struct ocf *ocf, bool turned_away,
 
 /* --- the primary --- */
 
-void mysql_site_note_promotion(const struct ocf *ocf)
-{
-    if (link_is_set(ocf))
-        run_dir_note(ocf, UNWRITTEN, "1");
-}
-
 /* 0: not known. */
 static time_t closed_at(const struct ocf *ocf, const char *path)
 {
@@ -135,17 +127,10 @@ static void enforce_expiry(const struct ocf *ocf, struct mysql_conn *conn)
     argv_free(&files);
 }
 
-/* Until this term has a write, a relay with writes that were lost here seems merely to be ahead. */
 void mysql_site_tend_primary(const struct database *database,
-                             struct mysql_conn *conn,
-                             const struct driver_status *status)
+                             struct mysql_conn *conn)
 {
-    const struct ocf *ocf = database->ocf;
-
-    if (!link_is_set(ocf) || database->urgent || ocf_meta("interval", 0) == 0)
-        return;
-    if (is_noted(ocf, UNWRITTEN) && status->ackers >= status->acks &&
-        mysql_sync_probe(database, conn))
-        run_dir_remove(ocf, UNWRITTEN);
-    enforce_expiry(ocf, conn);
+    if (link_is_set(database->ocf) && !database->urgent &&
+        ocf_meta("interval", 0) > 0)
+        enforce_expiry(database->ocf, conn);
 }

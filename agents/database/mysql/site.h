@@ -30,9 +30,8 @@ unsigned mysql_site_server_id(const struct database *database);
 bool mysql_site_correct_id(const struct database *database,
                            struct mysql_conn *conn);
 
-/* When the server is told to replicate from `node`; when it is promoted. */
+/* When the server is told to replicate from `node`. */
 void mysql_site_note_source(const struct ocf *ocf, const char *node);
-void mysql_site_note_promotion(const struct ocf *ocf);
 
 /* After mysql_status_replication, if the source has accepted or refused this server's position. */
 void mysql_site_tend_relay(const struct ocf *ocf, bool turned_away,
@@ -40,7 +39,6 @@ void mysql_site_tend_relay(const struct ocf *ocf, bool turned_away,
 
 /* A failure is repaired by a later call. */
 void mysql_site_tend_primary(const struct database *database,
-                             struct mysql_conn *conn,
-                             const struct driver_status *status);
+                             struct mysql_conn *conn);
 
 #endif

@@ -6,7 +6,10 @@
 #include "agents/database/mysql/log_files.h"
 #include "agents/database/mysql/session.h"
 #include "agents/database/mysql/source.h"
+#include "agents/database/support/run_dir.h"
 #include "lib/event.h"
+
+#define REACHED "reached"
 
 /* MySQL counts it in the size of an encrypted file, but not in offsets. */
 enum { ENCRYPTION_HEADER_BYTES = 512 };
@@ -53,7 +56,7 @@ static int64_t count_bytes(struct mysql_conn *source,
 static int64_t find_bytes(const struct mysql_session *session)
 {
     struct mysql_conn *source =
-        mysql_account_open_donor(session->database, SITE_NODE);
+        mysql_account_open_donor(session->database, false, SITE_NODE);
     const bool listed =
         source != NULL && mysql_conn_exec(source, "SHOW BINARY LOGS");
     int64_t bytes = -1;
@@ -65,8 +68,18 @@ static int64_t find_bytes(const struct mysql_session *session)
     return bytes;
 }
 
-/* The age of the newest commit would also count the time for which the primary was idle. So a relay
- * that has reached `theirs` takes the server's figure, which leaves out a slow link. */
+/* The server's own figure leaves out a slow link, and the age of the newest commit also counts the time
+ * for which the primary was idle. */
+static int64_t behind_ms(const struct ocf *ocf, int64_t commit_ms)
+{
+    char note[RUN_DIR_NOTE_BYTES];
+    const int64_t reached_ms =
+        strtoll(run_dir_read_note(ocf, REACHED, note), NULL, 10);
+    const int64_t since_ms = reached_ms > commit_ms ? reached_ms : commit_ms;
+
+    return since_ms > 0 ? llabs((int64_t)event_now_ms() - since_ms) : -1;
+}
+
 void mysql_site_lag_measure(void *context, const struct position *theirs,
                             struct site_lag *lag)
 {
@@ -83,11 +96,16 @@ void mysql_site_lag_measure(void *context, const struct position *theirs,
     if (theirs->count == 0 || !mysql_dialect_state(conn) ||
         !mysql_dialect_position(conn, &own) || !mysql_source_query(conn))
         return;
+    if (position_has(&own, theirs)) {
+        run_dir_note(session->ocf, REACHED, "%ju", (uintmax_t)event_now_ms());
+        lag->ms = lag->bytes == 0
+                      ? 0
+                      : 1000 * (int64_t)mysql_conn_number(
+                                   conn, session->dialect->behind_s);
+        return;
+    }
+    lag->ms = behind_ms(session->ocf, lag->commit_ms);
+    /* A backlog from the previous primary has offsets in other files. */
     if (lag->bytes == 0)
-        lag->ms = 0;
-    else if (position_has(&own, theirs))
-        lag->ms =
-            1000 * (int64_t)mysql_conn_number(conn, session->dialect->behind_s);
-    else if (lag->commit_ms > 0)
-        lag->ms = llabs((int64_t)event_now_ms() - lag->commit_ms);
+        lag->bytes = -1;
 }

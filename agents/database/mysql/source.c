@@ -5,6 +5,7 @@
 #include <pwd.h>
 #include <stdatomic.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "agents/database/mysql/dialect.h"
@@ -31,6 +32,14 @@ const char *mysql_source_text(const struct mysql_conn *conn, const char *before,
     snprintf(column, sizeof column, "%s%s%s", before,
              mysql_conn_is_mariadb(conn) ? "Master" : "Source", after);
     return mysql_conn_text(conn, column);
+}
+
+bool mysql_source_has_old_port(const struct ocf *ocf,
+                               const struct mysql_conn *conn)
+{
+    return strcmp(mysql_source_host(conn), LINK_TO_SERVER) == 0 &&
+           strtoll(mysql_source_text(conn, "", "_Port"), NULL, 10) !=
+               ocf_number(ocf, DATABASE_SITE_PORT);
 }
 
 static const char *running(const struct mysql_conn *conn, const char *thread)

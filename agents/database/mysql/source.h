@@ -15,6 +15,10 @@ const char *mysql_source_host(const struct mysql_conn *conn);
 const char *mysql_source_text(const struct mysql_conn *conn, const char *before,
                               const char *after);
 
+/* Whether the source is the other site, and site_port has changed. */
+bool mysql_source_has_old_port(const struct ocf *ocf,
+                               const struct mysql_conn *conn);
+
 /* `thread` is "IO" or "SQL". An IO thread that is connecting is neither
  * running nor stopped. */
 bool mysql_source_runs(const struct mysql_conn *conn, const char *thread);

@@ -127,8 +127,8 @@ bool mysql_status_replication(const struct database *database,
     /* Starting again also gives the server the current password. */
     status->stopped =
         !status->refused &&
-        (io_stopped || io_errno == ACCESS_DENIED ||
-         io_errno == DENIED_BY_PLUGIN ||
+        (io_stopped || mysql_source_has_old_port(database->ocf, conn) ||
+         io_errno == ACCESS_DENIED || io_errno == DENIED_BY_PLUGIN ||
          (sql_errno == 0 && mysql_source_is_stopped(conn, "SQL")));
     add_lag(database->self, conn, &status->position, behind, lags);
     diagnose(database->ocf, conn, sql_error, strtoull(behind, NULL, 10),

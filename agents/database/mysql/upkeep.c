@@ -106,7 +106,7 @@ static int tend_primary(struct mysql_session *session,
         mysql_tail_note(ocf, conn);
         mysql_events_update(session->database, conn);
         mysql_backup_identify(session->database, conn);
-        mysql_site_tend_primary(session->database, conn, status);
+        mysql_site_tend_primary(session->database, conn);
     }
     return 0;
 }
@@ -142,10 +142,12 @@ static void tend_replication(struct mysql_session *session,
     if (retries)
         mysql_conn_exec(conn, "START %s SQL_THREAD", standby);
     /* A change of nosync takes effect with a new connection. */
-    if (status->trouble[0] == '\0')
-        status->stopped = mysql_conn_count(
-            conn, "SELECT @@rpl_semi_sync_%s_enabled<>%d", standby,
-            mysql_param_acknowledges(ocf, database->self, status->source));
+    if (status->trouble[0] == '\0' || strcmp(status->source, SITE_NODE) == 0)
+        status->stopped =
+            status->stopped ||
+            mysql_conn_count(
+                conn, "SELECT @@rpl_semi_sync_%s_enabled<>%d", standby,
+                mysql_param_acknowledges(ocf, database->self, status->source));
 }
 
 static int tend_standby(struct mysql_session *session,

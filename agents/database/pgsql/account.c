@@ -61,10 +61,29 @@ static const char *is_inherited(const struct pgsql_paths *paths,
     return strcmp(name, role) == 0 ? "true" : "false";
 }
 
-static bool read_secret(const struct ocf *ocf, char secret[SECRET_BYTES])
+static bool read_last_secret(const struct pgsql_paths *paths,
+                             char secret[SECRET_BYTES])
 {
-    if (link_is_set(ocf))
-        return link_password(ocf, secret, SECRET_BYTES);
+    char line[TEXT_BYTES];
+    const char *colon =
+        smallfile_read_line(&paths->dir, password_file, line, sizeof line)
+            ? strrchr(line, ':')
+            : NULL;
+
+    snprintf(secret, SECRET_BYTES, "%s", colon != NULL ? colon + 1 : "");
+    explicit_bzero(line, sizeof line);
+    return secret[0] != '\0';
+}
+
+/* A bad file with the sites' secret must not stop this site. */
+static bool read_secret(const struct pgsql_paths *paths,
+                        char secret[SECRET_BYTES])
+{
+    const struct ocf *ocf = paths->ocf;
+
+    if (link_is_set(ocf) && (link_password(ocf, secret, SECRET_BYTES) ||
+                             read_last_secret(paths, secret)))
+        return true;
     if (cluster_secret(secret, SECRET_BYTES))
         return true;
     return OCF_FAIL(
@@ -79,7 +98,7 @@ int pgsql_account_write_password(const struct pgsql_paths *paths)
         name[NAME_BYTES];
     bool good;
 
-    if (!read_secret(paths->ocf, secret))
+    if (!read_secret(paths, secret))
         return OCF_ERR_INSTALLED;
     read_inherited(paths, name);
     snprintf(text, sizeof text, "*:*:*:%s:%s\n",
@@ -163,7 +182,7 @@ int pgsql_account_statement(const struct pgsql_paths *paths,
     char secret[SECRET_BYTES], verifier[TEXT_BYTES], why[PGSQL_CONN_WHY_BYTES];
     bool good;
 
-    if (!read_secret(paths->ocf, secret))
+    if (!read_secret(paths, secret))
         return OCF_ERR_INSTALLED;
     good = pgsql_libpq_encrypt(role, secret, verifier, sizeof verifier, why);
     if (good)

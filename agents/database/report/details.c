@@ -126,7 +126,9 @@ static void add_routing_failure(struct details *details)
     details_add(details, "routing_failure", both);
     if (link_is_set(details->ocf))
         details_add(details, "link_failure",
-                    run_dir_read_note(details->ocf, LINK_FAILURE, check));
+                    *link_secret_fault(details->ocf, check) != '\0'
+                        ? check
+                        : run_dir_read_note(details->ocf, LINK_FAILURE, check));
 }
 
 /* Pacemaker lists such an address as started on all nodes, whether or not one has it. */

@@ -19,7 +19,7 @@
  *      copy_failure CAUSE          of the last of them
  *      copy_reason ERROR           that has ended replication
  *      routing_failure TEXT        of http_port or role_command
- *      link_failure TEXT           why the link to the other site does not run on this node
+ *      link_failure TEXT           why the link to the other site does not run here, or would not restart
  *      connections 140 151         in use, and allowed
  *      lag node2 1024 -1 3         bytes, transactions, ms, as in lib/tally.h
  *      lag_bytes 1024              of this standby

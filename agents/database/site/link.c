@@ -3,9 +3,9 @@
 #include <errno.h>
 #include <poll.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
+#include <xxhash.h>
 
 #include "agents/database/param.h"
 #include "agents/database/site/link_secret.h"
@@ -47,35 +47,49 @@ const char *link_clash(const struct ocf *ocf, size_t *param)
 
 /* --- the secret --- */
 
-bool link_password(const struct ocf *ocf, char *text, size_t size)
+static bool read_secret(const struct ocf *ocf, struct secret *secret,
+                        char why[LINK_WHY_BYTES])
 {
-    char why[RUN_DIR_NOTE_BYTES];
-    struct secret secret;
-    bool made;
-
-    text[0] = '\0';
-    if (!link_secret_read(ocf_text(ocf, DATABASE_SITE_SECRET), &secret, why,
-                          sizeof why))
-        return OCF_FAIL(ocf, false, "%s", why);
-    secret.bytes[SECRET_MAX - 1] = '\0';
-    made = cluster_secret_hash((const char *)secret.bytes, "$6$hotwarm.site$",
-                               text, size);
-    secret_wipe(&secret);
-    return made || OCF_FAIL(ocf, false, "crypt(3) does not offer SHA-512");
+    why[0] = '\0';
+    return link_secret_read(ocf_text(ocf, DATABASE_SITE_SECRET), secret, why,
+                            LINK_WHY_BYTES);
 }
 
+bool link_password(const struct ocf *ocf, char *text, size_t size)
+{
+    char why[LINK_WHY_BYTES];
+    struct secret secret;
+    bool made = read_secret(ocf, &secret, why);
+
+    secret.bytes[SECRET_MAX - 1] = '\0';
+    made = made && cluster_secret_hash((const char *)secret.bytes,
+                                       "$6$hotwarm.site$", text, size);
+    secret_wipe(&secret);
+    return made;
+}
+
+/* Others can read this digest, so it is short. */
 bool link_secret_identify(const struct ocf *ocf,
                           char id[CLUSTER_SECRET_ID_BYTES])
 {
-    struct stat file;
+    char why[LINK_WHY_BYTES];
+    struct secret secret;
 
     id[0] = '\0';
-    if (stat(ocf_text(ocf, DATABASE_SITE_SECRET), &file) != 0)
-        return false;
-    snprintf(id, CLUSTER_SECRET_ID_BYTES, "%ju %jd.%09ld",
-             (uintmax_t)file.st_ino, (intmax_t)file.st_ctim.tv_sec,
-             file.st_ctim.tv_nsec);
-    return true;
+    if (read_secret(ocf, &secret, why))
+        snprintf(id, CLUSTER_SECRET_ID_BYTES, "%08x",
+                 XXH32(secret.bytes, secret.len, 0));
+    secret_wipe(&secret);
+    return id[0] != '\0';
+}
+
+const char *link_secret_fault(const struct ocf *ocf, char why[LINK_WHY_BYTES])
+{
+    struct secret secret;
+
+    read_secret(ocf, &secret, why);
+    secret_wipe(&secret);
+    return why;
 }
 
 /* --- questions --- */
@@ -115,8 +129,9 @@ static int await_answer(int fd, char *answer, size_t size, uint64_t until_ms,
     return 0;
 }
 
-int link_ask(const struct ocf *ocf, const char *question, char *answer,
-             size_t size, uint64_t until_ms, char why[LINK_WHY_BYTES])
+static int ask(const struct ocf *ocf, uint8_t service, const char *question,
+               char *answer, size_t size, uint64_t until_ms,
+               char why[LINK_WHY_BYTES])
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     const int fd =
@@ -131,6 +146,7 @@ int link_ask(const struct ocf *ocf, const char *question, char *answer,
              run_dir_path(ocf, LINK_SOCKET, path));
     if (connect(fd, (struct sockaddr *)&address, sizeof address) == 0) {
         /* It fits into the socket's buffer. A refusal may have come already. */
+        send(fd, &service, 1, MSG_NOSIGNAL);
         send(fd, question, strlen(question) + 1, MSG_NOSIGNAL);
         error = await_answer(fd, answer, size, until_ms, why);
     } else {
@@ -142,4 +158,16 @@ int link_ask(const struct ocf *ocf, const char *question, char *answer,
     }
     close(fd);
     return error;
+}
+
+int link_ask(const struct ocf *ocf, const char *question, char *answer,
+             size_t size, uint64_t until_ms, char why[LINK_WHY_BYTES])
+{
+    return ask(ocf, LINK_QUESTION, question, answer, size, until_ms, why);
+}
+
+int link_ask_follower(const struct ocf *ocf, const char *question, char *answer,
+                      size_t size, uint64_t until_ms, char why[LINK_WHY_BYTES])
+{
+    return ask(ocf, LINK_FOLLOWER, question, answer, size, until_ms, why);
 }

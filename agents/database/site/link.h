@@ -36,16 +36,24 @@ bool link_is_set(const struct ocf *ocf);
 bool link_are_hosts(const char *text);
 const char *link_clash(const struct ocf *ocf, size_t *param);
 
-/* A password that both sites know, as cluster_secret makes it. False, with a reason. */
+/* A password that both sites know, as cluster_secret makes it. False: the secret's file is bad, and
+ * what was made from it before should stay in use. */
 bool link_password(const struct ocf *ocf, char *text, size_t size);
 
-/* A text that changes with the secret's file. False, and "": that is missing. */
+/* A text that changes with the secret, and is quicker to get. False likewise, with "". */
 bool link_secret_identify(const struct ocf *ocf,
                           char id[CLUSTER_SECRET_ID_BYTES]);
+
+/* Returns `why` that file is bad; "": it is good. */
+const char *link_secret_fault(const struct ocf *ocf, char why[LINK_WHY_BYTES]);
 
 /* Asks the leader, or any node if there is none. 0; or errno and `why`, and that node may still act
  * on the question. A site that is known to be silent fails at once. */
 int link_ask(const struct ocf *ocf, const char *question, char *answer,
              size_t size, uint64_t until_ms, char why[LINK_WHY_BYTES]);
+
+/* The same for one of the other nodes there. */
+int link_ask_follower(const struct ocf *ocf, const char *question, char *answer,
+                      size_t size, uint64_t until_ms, char why[LINK_WHY_BYTES]);
 
 #endif

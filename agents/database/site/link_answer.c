@@ -29,16 +29,29 @@ static bool is_new(const struct ocf *ocf, const char *ticket)
     return run_dir_note(ocf, TICKET, "%s", digest);
 }
 
+static bool can_send(struct action *action)
+{
+    struct health health[RECORD_NODES];
+    const struct record_node *own;
+    struct record record;
+
+    return action->kind->driver->send_copy != NULL &&
+           record_store_group.read(&action->store, &record) == 0 &&
+           record_store_group.read_health(&action->store, &record, health) ==
+               0 &&
+           (own = record_get(&record, action->self)) != NULL &&
+           (record_is_primary(&record, action->self) ||
+            (own->member &&
+             health_replicates(&health[own - record.nodes], &record)));
+}
+
 static void send_copy(struct ocf *ocf, const char *ticket, struct buf *answer)
 {
     struct action action;
-    struct record record;
 
     action_begin(&action, ocf);
-    if (action.kind->driver->send_copy == NULL ||
-        record_store_group.read(&action.store, &record) != 0 ||
-        !record_is_primary(&record, action.self))
-        ocf_reason(ocf, "%s is not a primary that sends copies", action.self);
+    if (!can_send(&action))
+        ocf_reason(ocf, "%s cannot send a copy now", action.self);
     else if (!is_new(ocf, ticket) ||
              action.kind->driver->send_copy(action.failover.driver_context,
                                             SITE_NODE, ticket) == 0)

@@ -42,15 +42,16 @@ static void complain(const struct ocf *ocf, const char *why)
 
 /* --- for actions --- */
 
-/* Notes what the process depends on, and a reload can change. False: that is as before. */
+/* Notes what the process depends on, and a reload can change. False: that is as before, or a
+ * new process would have no secret. */
 static bool note_wanted(const struct ocf *ocf)
 {
     const char *hosts = ocf_text(ocf, DATABASE_SITE_NODES);
     const char *copy_port = getenv("OCF_RESKEY_copy_port");
     char secret[CLUSTER_SECRET_ID_BYTES];
 
-    link_secret_identify(ocf, secret);
-    return run_dir_note(ocf, WANTED, "%jx %u %.8s %s %s",
+    return link_secret_identify(ocf, secret) &&
+           run_dir_note(ocf, WANTED, "%jx %u %.8s %s %s",
                         (uintmax_t)XXH64(hosts, strlen(hosts), 0),
                         (unsigned)ocf_number(ocf, DATABASE_SITE_PORT),
                         copy_port != NULL ? copy_port : "", secret,

@@ -6,10 +6,11 @@
  *
  *      LINK_SERVER, LINK_COPY   those of the server's port, or of its copy_port
  *      LINK_QUESTION            TEXT NUL; and back LINK_ANSWERED TEXT NUL, or LINK_UNANSWERED WHY NUL
+ *      LINK_FOLLOWER            the same, for a node that is not the leader
  *      LINK_WATCH               only back: the node's rank, at each change and every few seconds
  *
  *   On a node, the first two begin at a loopback address and site_port, and questions at the Unix
- *   socket LINK_SOCKET.
+ *   socket LINK_SOCKET, after their service.
  *
  *   hotwarm-link sends packets to hotwarm-site: one with a descriptor for each question that
  *   arrives, LINK_LISTENS, or else the text of its error. It gets one with each new rank.
@@ -17,7 +18,13 @@
 #ifndef HOTWARM_AGENTS_DATABASE_SITE_LINK_PROTOCOL_H
 #define HOTWARM_AGENTS_DATABASE_SITE_LINK_PROTOCOL_H
 
-enum link_service { LINK_SERVER = 1, LINK_COPY, LINK_QUESTION, LINK_WATCH };
+enum link_service {
+    LINK_SERVER = 1,
+    LINK_COPY,
+    LINK_QUESTION,
+    LINK_WATCH,
+    LINK_FOLLOWER
+};
 
 /* A site's leader is the node with the highest rank above the first. After a fast failover,
  * Pacemaker still counts the old primary as promoted. */

@@ -204,6 +204,15 @@ static struct peer *find_peer(struct dialer *dialer)
     return best_peer(dialer);
 }
 
+static int dial_follower(struct dialer *dialer, SSL **channel)
+{
+    for (size_t i = 0; i < dialer->peer_count; i++) {
+        if (dialer->peers[i].rank == LINK_FOLLOWS)
+            return dial(&dialer->peers[i], channel);
+    }
+    return EAGAIN;
+}
+
 SSL *dialer_open(struct dialer *dialer, enum link_service service,
                  char why[LINK_WHY_BYTES])
 {
@@ -214,7 +223,9 @@ SSL *dialer_open(struct dialer *dialer, enum link_service service,
     pthread_mutex_lock(&dialer->mutex);
     peer = find_peer(dialer);
     drop_spares(dialer);
-    if (dialer->spare_count > 0)
+    if (service == LINK_FOLLOWER)
+        error = dial_follower(dialer, &channel);
+    else if (dialer->spare_count > 0)
         channel = dialer->spares[--dialer->spare_count];
     else if (peer->rank > (service == LINK_QUESTION ? 0 : LINK_FOLLOWS))
         error = dial(peer, &channel);

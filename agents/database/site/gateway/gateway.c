@@ -140,7 +140,7 @@ static void serve_caller(struct connection *connection)
         connection->fd = connect_to_port(gateway, gateway->server_port);
     else if (service == LINK_COPY)
         connection->fd = connect_to_port(gateway, gateway->copy_port);
-    else if (service == LINK_QUESTION)
+    else if (service == LINK_QUESTION || service == LINK_FOLLOWER)
         connection->fd = connect_to_agent(gateway->keeper);
     else if (service == LINK_WATCH)
         tell_ranks(connection);
@@ -153,11 +153,16 @@ static void serve_caller(struct connection *connection)
 static void serve_question(struct connection *connection)
 {
     char why[LINK_WHY_BYTES];
+    uint8_t service;
 
+    poll(&(struct pollfd){connection->fd, POLLIN, 0}, 1, -1);
+    if (read(connection->fd, &service, 1) != 1)
+        return;
     connection->channel =
-        dialer_open(connection->gateway->dialer, LINK_QUESTION, why);
+        dialer_open(connection->gateway->dialer, service, why);
     if (connection->channel != NULL)
-        channel_pump(connection->channel, connection->fd, dialer_is_stale);
+        channel_pump(connection->channel, connection->fd,
+                     service == LINK_QUESTION ? dialer_is_stale : NULL);
     else
         dprintf(connection->fd, "%c%s%c", LINK_UNANSWERED, why, '\0');
 }
