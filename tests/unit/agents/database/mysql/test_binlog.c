@@ -14,6 +14,7 @@ enum {
     WRITE_ROWS = 30,
     GTID = 33,
     COMPRESSED = 40,
+    MARIADB_ENCRYPTION = 164,
     HEADER_BYTES = 19,
     OWN = 0xab,
     OTHER = 0xcd
@@ -32,6 +33,8 @@ static unsigned char *add(struct file *file, unsigned char type, size_t body)
     event[4] = type;
     event[9] = (unsigned char)(HEADER_BYTES + body);
     file->size += HEADER_BYTES + body;
+    event[13] = (unsigned char)file->size;
+    event[14] = (unsigned char)(file->size >> 8);
     return event + HEADER_BYTES;
 }
 
@@ -207,6 +210,35 @@ static void encrypted_log_has_no_tail(void **state)
     assert_int_equal(scan(&file, 2).tail, 0);
 }
 
+static int64_t last_commit_ms(const struct file *file, size_t size)
+{
+    return mysql_binlog_last_commit_ms(
+        &(struct mysql_binlog){.bytes = file->bytes, .size = size});
+}
+
+static void last_commit_is_found_from_any_end(void **state)
+{
+    struct file file = {.bytes = "\376bin", .size = 4}, encrypted;
+    size_t first, second;
+
+    (void)state;
+    add(&file, FORMAT, 100)[-HEADER_BYTES] = 9;
+    encrypted = file;
+    add(&file, XID, 8)[-HEADER_BYTES] = 1;
+    first = file.size;
+    add(&file, WRITE_ROWS, 200)[-HEADER_BYTES] = 9;
+    add(&file, XID, 8)[-HEADER_BYTES] = 2;
+    second = file.size;
+    add(&file, ROTATE, 20)[-HEADER_BYTES] = 9;
+    for (size_t size = MYSQL_BINLOG_HEADER_BYTES + 1; size <= file.size; size++)
+        assert_int_equal(last_commit_ms(&file, size),
+                         1000 * ((size >= first) + (size >= second)));
+    add(&encrypted, MARIADB_ENCRYPTION, 17);
+    assert_int_equal(last_commit_ms(&encrypted, encrypted.size), -1);
+    file.bytes[0] = 0xfd;
+    assert_int_equal(last_commit_ms(&file, file.size), -1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -216,6 +248,7 @@ int main(void)
         cmocka_unit_test(the_agents_probe_is_reversible),
         cmocka_unit_test(nothing_else_may_follow_the_tail),
         cmocka_unit_test(encrypted_log_has_no_tail),
+        cmocka_unit_test(last_commit_is_found_from_any_end),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
