@@ -1,6 +1,7 @@
 #include "tools/rules.h"
 
 #include <string.h>
+#include <unistd.h>
 
 #include "lib/buf.h"
 
@@ -52,11 +53,15 @@ void rules_apply(json_t *item, const char *text_key, enum rule rule,
                  const char *const *values)
 {
     const char *seen[RULES_VALUES_MAX] = {0};
+    const char *command = rules[rule].command;
 
     tree_string(item, "rule", rules[rule].name);
     fill(item, text_key, rules[rule].text, values, seen);
-    if (rules[rule].command[0] != '\0')
-        fill(item, "command", rules[rule].command, values, seen);
+    if (strncmp(command, "apt ", 4) == 0 &&
+        access("/etc/redhat-release", F_OK) == 0)
+        tree_text(item, "command", "dnf %s", command + 4);
+    else if (command[0] != '\0')
+        fill(item, "command", command, values, seen);
 }
 
 const char *rules_format(char text[RULES_NUMBER_BYTES], const char *format, ...)

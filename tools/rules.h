@@ -4,6 +4,7 @@
  *   Scripts depend on a rule's name, so it never changes. Several rows may share a name.
  *   A check supplies a string for each distinct <placeholder>, in order of first appearance
  *   in the text and then the command. A command that needs a NULL value is omitted.
+ *   A command of apt has no placeholder, and becomes one of dnf on RHEL and Fedora.
  *
  * INVARIANTS (tests/tool/rules)
  *   Every row is used, with the right number of values. docs/doctor.md shows the current table.

@@ -254,7 +254,7 @@ struct database_kind {
     const struct driver *driver;
     const struct handback_driver *handback; /* for hotwarm leave */
 
-    /* Debian's package of the server, if no version of it is installed and no parameter names
+    /* How to install the server, if no version of it is installed and no parameter names
      * its executable; else NULL. Such a node cannot have the database. Sets no reason. */
     const char *(*missing_package)(const struct ocf *ocf);
 

@@ -139,6 +139,7 @@ unit_programs = \
 	tests/unit/tools/metrics/test_sandbox \
 	tests/unit/tools/metrics/test_timeline \
 	tests/unit/tools/output/test_tree \
+	tests/unit/tools/test_rules \
 	tests/unit/tools/facts/test_failovers
 check_PROGRAMS += $(unit_programs)
 
@@ -210,6 +211,7 @@ tests_unit_tools_availability_test_availability_model_LDADD = $(tool_libs) $(CMO
 tests_unit_tools_metrics_test_sandbox_LDADD = $(tool_libs) $(CMOCKA_LIBS)
 tests_unit_tools_metrics_test_timeline_LDADD = $(tool_libs) $(CMOCKA_LIBS)
 tests_unit_tools_output_test_tree_LDADD = $(tool_libs) $(CMOCKA_LIBS)
+tests_unit_tools_test_rules_LDADD = $(tool_libs) $(CMOCKA_LIBS)
 tests_unit_tools_facts_test_failovers_LDADD = $(tool_libs) $(CMOCKA_LIBS)
 tests_unit_tools_doctor_test_doctor_LDADD = $(tool_libs) $(CMOCKA_LIBS)
 tests_unit_supervise_test_supervise_LDADD = $(supervise_libs) $(CMOCKA_LIBS)

@@ -157,8 +157,7 @@ static bool lacks_server(const struct ocf *ocf)
         kind->missing_package != NULL ? kind->missing_package(ocf) : NULL;
 
     if (package != NULL)
-        ocf_reason(ocf, PLACEMENT_NO_SERVER " (Debian: apt install %s)",
-                   package);
+        ocf_reason(ocf, PLACEMENT_NO_SERVER " (%s)", package);
     return package != NULL;
 }
 

@@ -82,7 +82,8 @@ static const char *missing_package(const struct ocf *ocf)
     return ocf_given(ocf, MYSQL_BINARY) ||
                    access(mysql_config_binary(ocf), F_OK) == 0
                ? NULL
-               : "mariadb-server";
+               : "Debian: apt install mariadb-server, RHEL: dnf install "
+                 "mariadb-server";
 }
 
 static unsigned port(void *context)

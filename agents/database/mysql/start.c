@@ -95,7 +95,7 @@ static int check_server(const struct ocf *ocf, bool *mysql)
 
     if (error != 0)
         return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
-                        "%s: %s (Debian: mariadb-server)", path,
+                        "%s: %s (package mariadb-server)", path,
                         result_text(error));
     if (getpwnam(user) == NULL)
         return OCF_FAIL(ocf, OCF_ERR_INSTALLED,

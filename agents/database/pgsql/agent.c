@@ -164,7 +164,8 @@ static const char *missing_package(const struct ocf *ocf)
 {
     return ocf_given(ocf, PGSQL_PGCTL) || pgsql_paths_has_any_version()
                ? NULL
-               : "postgresql";
+               : "Debian: apt install postgresql, RHEL: dnf install "
+                 "postgresql-server";
 }
 
 static unsigned port(void *context)

@@ -180,11 +180,10 @@ int pgsql_paths_find(const struct ocf *ocf, struct pgsql_paths *paths)
     struct stat info;
 
     if (getpwnam(name) == NULL)
-        return OCF_FAIL(
-            ocf, OCF_ERR_INSTALLED,
-            "pgdba=\"%.80s\": no such user on this node (Debian: apt "
-            "install postgresql)",
-            name);
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "pgdba=\"%.80s\": no such user on this node (Debian: "
+                        "postgresql, RHEL: postgresql-server)",
+                        name);
     if (!certain)
         return OCF_FAIL(
             ocf, OCF_ERR_INSTALLED,

@@ -46,7 +46,8 @@ static const char *missing_package(const struct ocf *ocf)
     return ocf_given(ocf, REDIS_BIN) ||
                    access(redis_paths_binary(ocf), F_OK) == 0
                ? NULL
-               : "redis-server";
+               : "Debian: apt install redis-server, RHEL: dnf install redis, "
+                 "or valkey";
 }
 
 static unsigned port(void *context)

@@ -174,7 +174,8 @@ int redis_paths_check(const struct ocf *ocf)
     int code;
 
     if (access(redis_paths_binary(ocf), X_OK) != 0)
-        return OCF_FAIL(ocf, OCF_ERR_INSTALLED, "%s: %s (Debian: redis-server)",
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "%s: %s (Debian: redis-server, RHEL: redis or valkey)",
                         redis_paths_binary(ocf), result_text(errno));
     if (getpwnam(redis_paths_user(ocf)) == NULL)
         return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
