@@ -13,6 +13,7 @@
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/read_only.h"
 #include "agents/database/mysql/session.h"
+#include "agents/database/mysql/socket.h"
 #include "agents/database/mysql/source.h"
 #include "agents/database/mysql/start.h"
 #include "agents/database/mysql/user.h"
@@ -160,6 +161,7 @@ static int convert(void *context, struct handback *handback)
     struct buf text = {0};
     int rc;
 
+    mysql_socket_unlink(ocf);
     /* Without the note, this has succeeded before. */
     if (!mysql_paths_has(ocf, MYSQL_IN_DATA, NOTE))
         return 0;

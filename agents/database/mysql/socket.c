@@ -87,3 +87,16 @@ void mysql_socket_link(const struct ocf *ocf)
                 "cannot make the configured socket %s a link to %s: %s", path,
                 target, strerror(error));
 }
+
+void mysql_socket_unlink(const struct ocf *ocf)
+{
+    char path[MYSQL_PATH_BYTES], target[MYSQL_PATH_BYTES] = "";
+    struct as_user user;
+
+    mysql_socket_find(ocf, path);
+    if (mysql_user_begin(ocf, &user) == 0 &&
+        readlink(path, target, sizeof target - 1) > 0 &&
+        strcmp(target, ocf_text(ocf, MYSQL_SOCKET)) == 0)
+        unlink(path);
+    as_user_end(&user);
+}

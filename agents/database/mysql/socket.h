@@ -19,4 +19,7 @@ void mysql_socket_find(const struct ocf *ocf, char path[MYSQL_PATH_BYTES]);
 /* Before the server starts. A failure is only logged. */
 void mysql_socket_link(const struct ocf *ocf);
 
+/* Removes that link, so that the distribution's service can create its socket there. */
+void mysql_socket_unlink(const struct ocf *ocf);
+
 #endif
