@@ -39,6 +39,11 @@ bool paths_has_systemd(void)
     return access("/run/systemd/system", F_OK) == 0;
 }
 
+bool paths_has_selinux(void)
+{
+    return access("/sys/fs/selinux/enforce", F_OK) == 0;
+}
+
 const char *paths_libexec(const char *name)
 {
     static char path[PATH_MAX];

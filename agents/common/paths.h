@@ -30,6 +30,9 @@ const char *paths_corosync_key(void);
 /* Whether systemd runs this system. */
 bool paths_has_systemd(void);
 
+/* Whether SELinux is enabled, be it permissive or enforcing. */
+bool paths_has_selinux(void);
+
 /* An installed helper program, by its name. Valid until the next call. */
 const char *paths_libexec(const char *name);
 

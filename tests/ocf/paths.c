@@ -50,6 +50,11 @@ const char *paths_corosync_key(void)
 }
 
 /* The units of the machine that runs the tests stay as they are. */
+bool paths_has_selinux(void)
+{
+    return getenv("TEST_SELINUX") != NULL;
+}
+
 bool paths_has_systemd(void)
 {
     return false;

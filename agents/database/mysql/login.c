@@ -10,6 +10,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "agents/common/paths.h"
 #include "agents/database/mysql/dialect.h"
 #include "agents/database/mysql/install.h"
 #include "agents/database/mysql/param.h"
@@ -26,6 +27,9 @@ enum {
     /* Above Linux's ephemeral port range. */
     FIRST_PORT = 61000,
     PORTS = 4000,
+    /* Those of them that SELinux lets the server bind: mysqld_port_t. */
+    FIRST_CONFINED_PORT = 63132,
+    CONFINED_PORTS = 33,
     TOO_MANY_CONNECTIONS = 1040,
     TLS_REQUIRED = 3159
 };
@@ -105,6 +109,9 @@ static bool is_free(unsigned port)
 
 static unsigned choose_port(const struct ocf *ocf, bool mysql)
 {
+    const bool confined = paths_has_selinux();
+    const unsigned lowest = confined ? FIRST_CONFINED_PORT : FIRST_PORT;
+    const unsigned count = confined ? CONFINED_PORTS : PORTS;
     unsigned first = (unsigned)ocf_number(ocf, MYSQL_REPLICATION_PORT);
     char value[MYSQL_PATH_BYTES];
 
@@ -113,9 +120,9 @@ static unsigned choose_port(const struct ocf *ocf, bool mysql)
     if (mysql_paths_option(ocf, mysql ? "admin[-_]port" : "extra[-_]port",
                            value))
         return (unsigned)strtoul(value, NULL, 10);
-    for (unsigned i = 0; i < PORTS; i++) {
-        if (is_free(FIRST_PORT + (first + i) % PORTS))
-            return FIRST_PORT + (first + i) % PORTS;
+    for (unsigned i = 0; i < count; i++) {
+        if (is_free(lowest + (first + i) % count))
+            return lowest + (first + i) % count;
     }
     return 0;
 }

@@ -171,7 +171,8 @@ const struct ocf_param mysql_param_table[MYSQL_PARAMS] = {
                      "up all connections. It is extra_port in MariaDB and "
                      "admin_port in MySQL. Other nodes do not need access to "
                      "it. Default: the port in the server's configuration, or "
-                     "else a free port from 61000 up. 0 disables it."},
+                     "else a free port from 61000 up (with SELinux, from 63132 "
+                     "to 63164). 0 disables it."},
     [MYSQL_COPY_PORT] =
         {.name = "copy_port",
          .type = OCF_TYPE_INTEGER,

@@ -7,6 +7,8 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "agents/common/launch.h"
+#include "agents/common/paths.h"
 #include "lib/rootpath.h"
 
 /* A server logs each connection that it refuses while it is loading. */
@@ -36,14 +38,28 @@ int startup_await(const struct database *database, const uint64_t *until_ms,
     return 0;
 }
 
+/* A new directory has the cluster's label, and a confined server could not write to it. */
+static void restore_label(const struct ocf *ocf, const char *path)
+{
+    const char *const command[] = {"/sbin/restorecon", "--", path, NULL};
+    struct launch launch = {.len = 0};
+
+    if (launch_start(&launch, (char *const *)(uintptr_t)command) != 0 ||
+        !launch_finish(&launch, ocf_deadline_ms(ocf)) || launch.status != 0)
+        ocf_log(ocf, LOG_WARNING, "restorecon %s has failed. %s", path,
+                launch.line);
+}
+
 void startup_make_directory(const struct ocf *ocf, const char *path,
                             const char *user, mode_t mode)
 {
     const struct passwd *owner = getpwnam(user);
     int rc = owner != NULL ? rootpath_make_directory(path, owner->pw_uid,
                                                      owner->pw_gid, mode)
-                           : 0;
+                           : EEXIST;
 
+    if (rc == 0 && paths_has_selinux())
+        restore_label(ocf, path);
     if (rc != 0 && rc != EEXIST && access(path, F_OK) != 0)
         ocf_log(ocf, LOG_WARNING, "cannot create %s for %s: %s", path, user,
                 rc == EXDEV ? ROOTPATH_FOREIGN : strerror(rc));

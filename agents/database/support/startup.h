@@ -22,7 +22,8 @@ int startup_await(const struct database *database, const uint64_t *until_ms,
                   startup_probe *probe, void *context);
 
 /* Creates a missing directory for the server's socket, as /run is empty after a boot. Root
- * gives it to `user`, so `path` must not come from a file that this user can write. */
+ * gives it to `user`, so `path` must not come from a file that this user can write. It gets
+ * the label that SELinux has for that path. */
 void startup_make_directory(const struct ocf *ocf, const char *path,
                             const char *user, mode_t mode);
 
