@@ -64,6 +64,10 @@ hotwarm.
 %package resource-agents
 Summary:        OCF resource agents for replicated data, services and addresses
 Requires:       %{name}%{?_isa} = %{version}-%{release}
+Requires:       diffutils
+Requires:       findutils
+Requires:       gawk
+Requires:       util-linux
 Recommends:     nftables
 Recommends:     pacemaker
 Recommends:     pcs
@@ -82,15 +86,16 @@ Pacemaker starts, watches and moves with these agents:
  * ocf:hotwarm:mysql, pgsql, redis: a database server with standbys
 
 %package selinux
-Summary:        SELinux policy for the balancer of hotwarm
+Summary:        SELinux policy for the servers that hotwarm starts
 BuildArch:      noarch
 Requires:       selinux-policy-targeted
 Requires(post): policycoreutils
+Requires(post): selinux-policy-targeted
 Requires(postun): policycoreutils
 
 %description selinux
-With this module, HAProxy and nginx may read the configuration that the agent
-ocf:hotwarm:balancer makes for them.
+With this module, MariaDB, MySQL, HAProxy and nginx may use the files that the
+agents of hotwarm make for them.
 
 %package doc
 Summary:        Manual of hotwarm
@@ -156,14 +161,14 @@ semodule -n -s targeted -X 200 \
     -i %{_datadir}/selinux/packages/targeted/hotwarm.pp.bz2
 if selinuxenabled; then
     load_policy
-    restorecon -R /run/hotwarm 2>/dev/null
+    restorecon -Ri /run/hotwarm
 fi
 exit 0
 
 %postun selinux
 if [ "$1" -eq 0 ]; then
     semodule -n -s targeted -X 200 -r hotwarm
-    selinuxenabled && load_policy
+    selinuxenabled && load_policy && restorecon -RiF /run/hotwarm
 fi
 exit 0
 
@@ -197,6 +202,8 @@ exit 0
 
 %files selinux
 %license COPYING LICENSE
+%dir %{_datadir}/selinux/packages
+%dir %{_datadir}/selinux/packages/targeted
 %{_datadir}/selinux/packages/targeted/hotwarm.pp.bz2
 
 %files doc
