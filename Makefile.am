@@ -80,6 +80,7 @@ EXTRA_DIST += \
 	docs/threats.md \
 	docs/upgrade-notes.md \
 	docs/upgrading.md \
+	docs/watchdog.md \
 	tests/docs/parameters
 
 # --- make check -----------------------------------------------------------

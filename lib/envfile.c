@@ -25,6 +25,8 @@ struct reader {
     const char *at;
     struct buf value; /* with its NUL */
     int (*take)(struct reader *reader, const char *line, const char *name);
+    void (*visit)(void *context, const char *name, const char *value);
+    void *context;
     char *error;
     size_t error_size;
 };
@@ -170,6 +172,13 @@ static int set(struct reader *reader, const char *line, const char *name)
     return setenv(name, (const char *)reader->value.data, 1) < 0 ? errno : 0;
 }
 
+static int pass_on(struct reader *reader, const char *line, const char *name)
+{
+    (void)line;
+    reader->visit(reader->context, name, (const char *)reader->value.data);
+    return 0;
+}
+
 /* EEXIST: it found one. What the literal reading refuses had no earlier meaning. */
 static int compare(struct reader *reader, const char *line, const char *name)
 {
@@ -250,9 +259,8 @@ static int open_guarded(const char *path, struct textfile *file, char *error,
     return rc;
 }
 
-static int read_file(const char *path, bool guarded,
-                     int (*take)(struct reader *reader, const char *line,
-                                 const char *name),
+/* `reader` has only its callbacks yet. */
+static int read_file(const char *path, bool guarded, struct reader reader,
                      char *error, size_t error_size)
 {
     bool optional = path[0] == '-';
@@ -260,13 +268,12 @@ static int read_file(const char *path, bool guarded,
     int rc = guarded ? open_guarded(path + optional, &file, error, error_size)
                      : textfile_open(path + optional, FILE_MAX, &file, error,
                                      error_size);
-    struct reader reader = {.path = path + optional,
-                            .file = &file,
-                            .at = file.text,
-                            .take = take,
-                            .error = error,
-                            .error_size = error_size};
 
+    reader.path = path + optional;
+    reader.file = &file;
+    reader.at = file.text;
+    reader.error = error;
+    reader.error_size = error_size;
     if (rc == ENOENT && optional)
         return 0;
     while (rc == 0 && *reader.at != '\0') {
@@ -283,15 +290,30 @@ static int read_file(const char *path, bool guarded,
 
 int envfile_load(const char *path, char *error, size_t error_size)
 {
-    return read_file(path, false, set, error, error_size);
+    return read_file(path, false, (struct reader){.take = set}, error,
+                     error_size);
 }
 
 int envfile_load_guarded(const char *path, char *error, size_t error_size)
 {
-    return read_file(path, true, set, error, error_size);
+    return read_file(path, true, (struct reader){.take = set}, error,
+                     error_size);
 }
 
 bool envfile_is_ambiguous(const char *path, char *warning, size_t size)
 {
-    return read_file(path, true, compare, warning, size) == EEXIST;
+    return read_file(path, true, (struct reader){.take = compare}, warning,
+                     size) == EEXIST;
+}
+
+int envfile_each(const char *path,
+                 void (*visit)(void *context, const char *name,
+                               const char *value),
+                 void *context)
+{
+    struct reader reader = {
+        .take = pass_on, .visit = visit, .context = context};
+    char error[256];
+
+    return read_file(path, false, reader, error, sizeof error);
 }

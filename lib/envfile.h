@@ -37,4 +37,10 @@ int envfile_load_guarded(const char *path, char *error, size_t error_size);
  * cannot be read. */
 bool envfile_is_ambiguous(const char *path, char *warning, size_t size);
 
+/* Passes each variable to `visit`, and leaves the environment alone. 0 or errno. */
+int envfile_each(const char *path,
+                 void (*visit)(void *context, const char *name,
+                               const char *value),
+                 void *context);
+
 #endif

@@ -60,6 +60,7 @@ libadmin_a_SOURCES = \
 	tools/doctor/doctor_resource.c \
 	tools/doctor/doctor_site.c \
 	tools/doctor/doctor_stop_order.c \
+	tools/doctor/doctor_watchdog.c \
 	tools/facts/advice.c tools/facts/advice.h \
 	tools/facts/address.c tools/facts/address.h \
 	tools/facts/ask.c tools/facts/ask.h \
@@ -83,6 +84,7 @@ libadmin_a_SOURCES = \
 	tools/facts/idle.c tools/facts/idle.h \
 	tools/facts/run.c tools/facts/run.h \
 	tools/facts/sites.c tools/facts/sites.h \
+	tools/facts/sbd.c tools/facts/sbd.h \
 	tools/facts/systemd.c tools/facts/systemd.h \
 	tools/facts/stalls.c \
 	tools/facts/stalls.h \

@@ -136,6 +136,7 @@ unit_programs = \
 	tests/unit/supervise/test_supervise \
 	tests/unit/tools/availability/test_availability_model \
 	tests/unit/tools/doctor/test_doctor \
+	tests/unit/tools/doctor/test_doctor_watchdog \
 	tests/unit/tools/metrics/test_sandbox \
 	tests/unit/tools/metrics/test_timeline \
 	tests/unit/tools/output/test_tree \
@@ -214,6 +215,7 @@ tests_unit_tools_output_test_tree_LDADD = $(tool_libs) $(CMOCKA_LIBS)
 tests_unit_tools_test_rules_LDADD = $(tool_libs) $(CMOCKA_LIBS)
 tests_unit_tools_facts_test_failovers_LDADD = $(tool_libs) $(CMOCKA_LIBS)
 tests_unit_tools_doctor_test_doctor_LDADD = $(tool_libs) $(CMOCKA_LIBS)
+tests_unit_tools_doctor_test_doctor_watchdog_LDADD = $(tool_libs) $(CMOCKA_LIBS)
 tests_unit_supervise_test_supervise_LDADD = $(supervise_libs) $(CMOCKA_LIBS)
 
 # Calls that go through the test.

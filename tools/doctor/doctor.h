@@ -23,6 +23,9 @@ void doctor_corosync(json_t *result, const json_t *cluster, uint64_t wanted_ms);
 /* Pacemaker's fencing, properties and nodes. */
 void doctor_pacemaker(json_t *result, const json_t *cluster);
 
+/* Fencing by sbd's watchdog: its timeouts and its device. Part of doctor_pacemaker. */
+void doctor_watchdog(json_t *result, const json_t *cluster);
+
 /* One resource's settings and constraints. */
 void doctor_resource(json_t *result, const json_t *cluster,
                      const json_t *resource);

@@ -8,6 +8,7 @@
 #include "agents/database/pulse/disk_probe.h"
 #include "lib/places.h"
 #include "tools/doctor/doctor.h"
+#include "tools/facts/fencing.h"
 #include "tools/facts/run.h"
 #include "tools/facts/systemd.h"
 
@@ -67,6 +68,8 @@ bool doctor_boot_cluster(json_t *result, const json_t *cluster)
     if (tree_has(json_object_get(cluster, "corosync"), "quorum.device.model") &&
         !systemd_is_enabled("corosync-qdevice"))
         findings_add(result, DOCTOR_BOOT_DEVICE, node);
+    if (fencing_by_watchdog(cluster) && !systemd_is_enabled("sbd"))
+        findings_add(result, DOCTOR_BOOT_SBD, node);
     return true;
 }
 

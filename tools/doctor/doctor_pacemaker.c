@@ -2,7 +2,6 @@
 #include <strings.h>
 
 #include "tools/doctor/doctor.h"
-#include "tools/facts/corosync.h"
 #include "tools/facts/diagnose.h"
 #include "tools/facts/fencing.h"
 
@@ -15,19 +14,13 @@ static void check_fencing(json_t *result, const json_t *cluster)
 
     if (tree_size(cluster, "nodes") < 2)
         return;
-    if (!fencing_has_means(cluster) && fencing_has_sbd(cluster))
-        findings_add(
-            result, DOCTOR_NO_WATCHDOG_TIMEOUT, NULL,
-            cluster_property_name(cluster, "fencing-watchdog-timeout"));
-    else if (!fencing_has_means(cluster))
+    doctor_watchdog(result, cluster);
+    if (!fencing_has_means(cluster) && !fencing_has_sbd(cluster))
         findings_add(result, DOCTOR_NO_FENCE_DEVICE, NULL);
-    else if (enabled && !watchdog && tree_get_flag(cluster, "quorate") &&
+    else if (enabled && !watchdog && fencing_has_device(cluster) &&
+             tree_get_flag(cluster, "quorate") &&
              tree_size(cluster, "fence_places") == 0)
         findings_add(result, DOCTOR_FENCE_DEVICE_STOPPED, NULL, device);
-    if (watchdog && !fencing_has_device(cluster) &&
-        tree_size(cluster, "nodes") == 2 &&
-        !corosync_breaks_ties(json_object_get(cluster, "corosync")))
-        findings_add(result, DOCTOR_WATCHDOG_PAIR, NULL);
     if (!enabled)
         findings_add(result, DOCTOR_NO_FENCING, NULL, fencing_switch(cluster));
     if (!cluster_is_true(cluster_property(cluster, "startup-fencing"), true))

@@ -13,6 +13,7 @@
 #include "tools/facts/lines.h"
 #include "tools/facts/pacemaker.h"
 #include "tools/facts/run.h"
+#include "tools/facts/sbd.h"
 #include "tools/output/report.h"
 
 #define CIB_FILE "/var/lib/pacemaker/cib/cib.xml"
@@ -79,6 +80,7 @@ json_t *cluster_read(void)
     tree_flag(cluster, "configured", configured);
     tree_list(cluster, "notes");
     corosync_read(corosync);
+    sbd_read("", tree_object(cluster, "sbd"));
     find_local(cluster, corosync);
     tree_flag(
         cluster, "needs_device",

@@ -8,7 +8,7 @@
  *      local, dc           names of nodes
  *      quorate, mixed_versions
  *      needs_device        the quorum device is away, and the loss of a node could end the quorum
- *      corosync            corosync.h
+ *      corosync, sbd       corosync.h, sbd.h
  *      properties, fence_parameters                             texts by their names
  *      nodes[]             name, id, attributes, and state: online, standby, maintenance,
  *                          offline, unclean or unknown; pending: it is about to join;

@@ -79,7 +79,9 @@ static void check_cluster(const struct plan *plan)
         if (cluster_is_true(cluster_property(cluster, name), false))
             findings_add(plan->result, SETUP_HALTED, NULL, name);
     }
-    if (fencing_is_enabled(cluster) && !fencing_has_means(cluster))
+    if (fencing_is_enabled(cluster) && fencing_has_sbd(cluster))
+        doctor_watchdog(plan->result, cluster);
+    else if (fencing_is_enabled(cluster) && !fencing_has_means(cluster))
         findings_add(plan->result, SETUP_NO_FENCE_DEVICE, NULL);
     else if (!fencing_is_enabled(cluster) && tree_size(cluster, "nodes") > 1)
         findings_add(plan->result, SETUP_NO_FENCING, NULL,
