@@ -249,7 +249,9 @@ cluster_files = \
 	tests/cluster/lib/outages-rewind \
 	tests/cluster/lib/machines \
 	tests/cluster/lib/machines-checker \
+	tests/cluster/lib/machines-kernel \
 	tests/cluster/lib/machines-lab \
+	tests/cluster/lib/machines-watchdog \
 	tests/cluster/lib/packages-database \
 	tests/cluster/lib/packages-install \
 	tests/cluster/lib/packages-node \
