@@ -87,6 +87,12 @@ static bool is_stuck(const struct group *group, const json_t *member)
         (strstr(reason, strerror(ETIMEDOUT)) != NULL ||
          strstr(reason, strerror(EHOSTUNREACH)) != NULL))
         return true;
+    /* A relay is promoted before it has its copy. */
+    if (tree_get_flag(group->tree, "site_standby") &&
+        (rules_match(member, MEMBER_COPYING) ||
+         rules_match(member, MEMBER_BUSY) ||
+         rules_match(member, MEMBER_NO_REPORT)))
+        return false;
     /* An address that follows is started on the standbys too. */
     if (cluster_parameter(group->resource, "follows")[0] == '\0' &&
         cluster_serves(group->cluster, group->resource, node) &&
