@@ -8,7 +8,7 @@
  *      site_follows      one site takes writes, the other follows it, and both reports are recent
  *      site_lag_bytes, site_lag_ms   of the standby site, while both reports are recent
  *      site_contact_ms   how long ago the other site was heard
- *      site_summary, site_warning    for people; the second says why site_follows is false
+ *      site_summary, site_warning    for people; the second says why site_follows is false, or may become so
  *
  * INVARIANTS (tests/tool/databases)
  *   Without recent reports of both sites, site_follows is false.
