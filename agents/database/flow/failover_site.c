@@ -146,8 +146,7 @@ static void explain_source(const struct site_report *other,
 static enum failover_result copy(struct failover *failover)
 {
     const struct decision decision = {
-        .node = SITE_NODE,
-        .why = "the log of " SITE_NODE " does not continue this node's data"};
+        .node = SITE_NODE, .why = "this node cannot follow " SITE_NODE " yet"};
 
     return failover_copy_receive(failover, &decision);
 }

@@ -214,6 +214,9 @@ static void diagnose(const struct pgsql_session *session,
     const struct pgsql_conn *row = session->conn;
     const char *slot = pgsql_conn_text(row, "slot");
     const char *event = pgsql_conn_text(row, "waits");
+    /* Over a slow link, one record may take longer than WATCH_MS. */
+    bool arrives = pgsql_site_is_standby(session) &&
+                   strcmp(event, "RecoveryWalStream") == 0;
     /* The other site's lag is reported as such. */
     uint64_t mb = pgsql_site_is_node(status->source)
                       ? 0
@@ -243,7 +246,7 @@ static void diagnose(const struct pgsql_session *session,
         snprintf(status->trouble, size,
                  "no message from %.80s for %" PRIu64 " seconds",
                  status->source, pgsql_conn_number(row, "silent"));
-    } else if (is_stuck(now, replayed)) {
+    } else if (is_stuck(now, replayed) && !arrives) {
         snprintf(status->trouble, size,
                  "replay does not advance (wait event: %s)",
                  event[0] != '\0' ? event : "none");
