@@ -39,12 +39,14 @@ mutant_tests += tests/ocf/run-pgsql-backlog tests/ocf/run-mysql-backlog
 mutant_tests += tests/ocf/run-pgsql-settings
 mutant_tests += tests/ocf/run-pgsql-full-disk tests/ocf/run-pgsql-lost-slots
 mutant_tests += tests/ocf/run-outdated
-mutant_tests += tests/ocf/run-pgsql-versions tests/ocf/run-pgsql-sites
+mutant_tests += tests/ocf/run-pgsql-versions
 mutant_tests += tests/ocf/run-pgsql-rejoin tests/ocf/run-pgsql-adoption
 mutant_tests += tests/ocf/run-mysql-inventory tests/ocf/run-redis-inventory
 mutant_tests += tests/ocf/run-mysql-leave tests/ocf/run-pgsql-leave tests/ocf/run-redis-leave
 # These take minutes each: `make check-long`.
 long_tests = \
+	tests/database/run-site-mutants \
+	tests/ocf/run-pgsql-sites \
 	tests/ocf/run-copy-loops \
 	tests/ocf/run-applications \
 	tests/ocf/run-details \
@@ -76,8 +78,7 @@ tests_database_sites_SOURCES = tests/database/sites.c \
 	tests/database/site_servers.c tests/database/site_servers.h
 tests_database_sites_LDADD = $(agent_libs)
 database_tests = tests/database/run-model
-mutant_tests += tests/database/run-mutants tests/database/run-address-model \
-	tests/database/run-site-mutants
+mutant_tests += tests/database/run-mutants tests/database/run-address-model
 
 # --- tests/supervise: a daemon and Pacemaker tools that do as they are told, and a
 # client.

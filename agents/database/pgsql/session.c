@@ -28,6 +28,7 @@ enum {
     READY_MS = UNREADY_MS + 1000,
     RESTART_MS = 10000,
     SENDERS_MS = 5000,
+    FAREWELL_MS = 500,
     SENDERS = 256
 };
 
@@ -254,7 +255,12 @@ int pgsql_session_shut_down(struct pgsql_session *session)
     if (child == 0 && as_user_become(session->paths.dir.uid) != 0)
         _exit(1);
     for (size_t i = 0; i < count; i++) {
-        if (child == 0 && budget_poll(senders[i], POLLIN, until_ms) == 0)
+        /* After the first signal, it may block while it sends its error. */
+        for (unsigned sent = 0;
+             child == 0 && sent < 2 &&
+             budget_poll(senders[i], POLLIN,
+                         until_ms + (uint64_t)sent * FAREWELL_MS) == 0;
+             sent++)
             syscall(SYS_pidfd_send_signal, senders[i], SIGTERM, NULL, 0);
         close(senders[i]);
     }
