@@ -26,8 +26,7 @@ static const char *const choices[SITE_ROLES] = {
     [SITE_OFFERED] =
         "has closed for a move; it allows move, cancel and promote",
     [SITE_RECALLING] = "is cancelling a move; it allows cancel and promote",
-    [SITE_STANDBY] = "is the standby; it allows promote. Type move and cancel "
-                     "at the other site",
+    [SITE_STANDBY] = "is the standby; it allows promote",
     [SITE_TAKING] = "is taking over; it allows promote",
     [SITE_UNSURE] =
         "has not heard from the other one since its outage; it allows open",
