@@ -124,6 +124,15 @@ class Node:
             "hotwarm:details:db:beta", "at 1\n"],
             check=True, stdout=subprocess.DEVNULL)
 
+    def database_site(self):
+        """The database is a standby site. Its reports stay recent."""
+        report = f"side 0\nepoch 2\nmove 0\nterm 1\nname 2\nnode alpha\nposition -\nsound 1\nat {int(time.time() + 600) * 1000}\n"
+        subprocess.run([
+            "redis-cli", "-s", self.dir / "kv.sock", "MSET",
+            "hotwarm:database:db", "format 2\nterm 1\nprimary alpha\nsite standby 1 2 0 0 -\nnode alpha 1 - -\n",
+            "hotwarm:site:db", report + "lag_bytes 4096\nlag_ms 1500\nrole standby\n",
+            "hotwarm:other-site:db", report + "role active\n"], check=True, stdout=subprocess.DEVNULL)
+
     def database_failover(self):
         subprocess.run([
             "redis-cli", "-s", self.dir / "kv.sock", "RPUSH", "hotwarm:events:db",
