@@ -199,7 +199,9 @@ static int keep(const struct mysql_session *session, struct writes *writes)
     int error;
 
     if (!mysql_log_files_list(session->conn, &writes->files))
-        return mysql_session_fail(session, "cannot list the binary logs");
+        return database_trouble(session->database,
+                                "cannot list the binary logs: %s",
+                                mysql_conn_error(session->conn));
     writes->first = writes->files.count - 1;
     while (writes->first > 0 && !begins_before(session->conn, writes))
         writes->first--;
@@ -233,7 +235,9 @@ int mysql_kept_writes_save(const struct mysql_session *session,
         return 0;
     if (!mysql_dialect_state(session->conn) ||
         !mysql_dialect_position(session->conn, &writes.own))
-        return mysql_session_fail(session, "cannot query the server");
+        return database_trouble(session->database,
+                                "cannot query the server: %s",
+                                mysql_conn_error(session->conn));
     if (!compare(session, donor, &writes))
         return database_trouble(session->database,
                                 "cannot log in at %s, to compare the data",
