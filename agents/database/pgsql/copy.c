@@ -119,7 +119,7 @@ static bool read_copy(const struct pgsql_paths *paths,
 /* The swap keeps the stopped server's data under `name` if `old` has writes that the copy lacks, or
  * is NULL (unknown). Returns an enum ocf_exit, with a reason. */
 static int choose_kept(const struct pgsql_paths *paths,
-                       const struct driver_status *old,
+                       const struct driver_status *old, bool counts,
                        char name[OLD_DATA_NAME_BYTES])
 {
     char timeline[16], lsn[40];
@@ -137,7 +137,7 @@ static int choose_kept(const struct pgsql_paths *paths,
     snprintf(lsn, sizeof lsn, "%" PRIX64 "/%" PRIX64, fork.lsn >> 32,
              fork.lsn & UINT32_MAX);
     return PGSQL_SCRIPT(paths, "keep", paths->bin, paths->data, name, timeline,
-                        lsn);
+                        lsn, counts ? "count" : "");
 }
 
 static int swap(void *context)
@@ -157,7 +157,7 @@ static int swap(void *context)
         ocf_log(paths->ocf, LOG_WARNING,
                 "deleting the old data to make room for the copy");
     }
-    if (choose_kept(paths, backup->old, kept) != OCF_SUCCESS ||
+    if (choose_kept(paths, backup->old, backup->remote, kept) != OCF_SUCCESS ||
         (pgsql_paths_has(paths, DIRECTORY "/patch") &&
          PGSQL_SCRIPT(paths, "commit_rewind", paths->data) != OCF_SUCCESS) ||
         pgsql_rewind_finish(paths) != OCF_SUCCESS ||
