@@ -339,12 +339,27 @@ static void give_up_other(struct site *site)
     memset(model.late, 0, sizeof model.late);
 }
 
+static void imagine_promotion(const struct record *active)
+{
+    struct record former = *active, record = *active;
+    struct site_report report = {.term = 0};
+
+    former.site.pair--;
+    former.site.epoch++;
+    site_report_update(&report, &former);
+    site_hear(&record, &report, true);
+    if (site_may_open(&record))
+        model_breaks("a site stays open beside its former standby site");
+}
+
 /* A standby site that was replaced by another one still calls. */
 static void haunt(struct failover *failover, const struct record *record)
 {
     struct record former = {.term = 1, .site = record->site};
     struct site_report report = {.term = 0};
 
+    if (record->site.role == SITE_ACTIVE)
+        imagine_promotion(record);
     if (record->site.role != SITE_OFFERED &&
         record->site.role != SITE_RECALLING)
         return;

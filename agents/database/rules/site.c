@@ -274,6 +274,9 @@ static void hear(struct record *record, const struct site_report *other,
             ? other->role != SITE_STANDBY
             : site->role == SITE_ACTIVE && other->epoch == 0)
         site->pair = other->pair;
+    if (is_in_charge(site->role) && other->role == SITE_ACTIVE &&
+        other->epoch > site->epoch)
+        site->pair = other->pair;
     if (other->pair != site->pair)
         return;
     if (other->epoch > site->epoch) {

@@ -14,7 +14,8 @@
  *   A promotion without an offer begins a higher `epoch`. A site that hears of one is DEPOSED. Epochs
  *   follow the clock, so that of two promotions that know nothing of each other, the later one counts.
  *
- *   A site acts only on reports of its `pair`. A new standby site takes the place of the former one.
+ *   A site acts only on reports of its `pair`. A new standby site takes the place of the former one,
+ *   which gets it back by a promotion.
  *
  *   At a standby site, the record's primary is the relay: it is read-only, and follows SITE_NODE. A
  *   member is a node whose data the relay continues. In all other roles the rules of decision.h
