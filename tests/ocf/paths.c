@@ -49,12 +49,12 @@ const char *paths_corosync_key(void)
     return path != NULL ? path : "/dev/null"; /* a cluster may have none */
 }
 
-/* The units of the machine that runs the tests stay as they are. */
 bool paths_has_selinux(void)
 {
     return getenv("TEST_SELINUX") != NULL;
 }
 
+/* The units of the machine that runs the tests stay as they are. */
 bool paths_has_systemd(void)
 {
     return false;
