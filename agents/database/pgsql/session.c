@@ -367,10 +367,10 @@ void pgsql_session_conninfo(const struct pgsql_session *session,
 {
     char name[PGSQL_SESSION_NAME_MAX + 32] = "";
     bool streams = strcmp(as, session->database->self) == 0;
-    /* A login trigger's commit would wait for the standby that is trying to connect. */
+    /* A login trigger's commit would wait for the standby that is trying to connect. Only a
+     * standby gets the short timeout: a copy may stall for longer, and a shutdown ends its senders. */
     const char *options =
-        streams ? "-cwal_sender_timeout=5s"
-                : "'-cwal_sender_timeout=5s -csynchronous_commit=local'";
+        streams ? "-cwal_sender_timeout=5s" : "-csynchronous_commit=local";
 
     if (streams && pgsql_site_is_node(node))
         as = PGSQL_SITE_NAME;
