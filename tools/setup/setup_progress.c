@@ -296,6 +296,7 @@ int setup_progress_watch(json_t *result, const struct call *call,
     bool well, late;
 
     for (;; json_decref(view.health)) {
+        uint64_t looked_ms = ocf_now_ms();
         view = look(&watch);
         uint64_t now_ms = ocf_now_ms();
         well = is_well(&view);
@@ -312,7 +313,8 @@ int setup_progress_watch(json_t *result, const struct call *call,
                    now_ms - unstuck_ms >= PERSISTS_MS) {
             break;
         } else {
-            sleep(1);
+            /* On a slow node, the servers need the processor more. */
+            sleep(1 + (unsigned)((now_ms - looked_ms) / 1000));
         }
     }
     json_array_extend(tree_list(result, "findings"),
