@@ -71,6 +71,7 @@ EXTRA_DIST += \
 	docs/troubleshooting.md \
 	docs/networks.md \
 	docs/replication-slots.md \
+	docs/selinux.md \
 	docs/services.md \
 	docs/setup.md \
 	docs/sites.md \

@@ -258,6 +258,8 @@ cluster_files = \
 	tests/cluster/lib/packages-node \
 	tests/cluster/lib/packages-shapes \
 	tests/cluster/lib/packages-units \
+	tests/cluster/lib/rhel-layout \
+	tests/cluster/lib/rhel-servers \
 	tests/cluster/lib/packages-leave \
 	tests/cluster/lib/packages-upgrade \
 	tests/cluster/lib/procedure \
@@ -286,6 +288,7 @@ cluster_files = \
 	tests/cluster/queue \
 	tests/cluster/redis-takeover \
 	tests/cluster/refusals \
+	tests/cluster/rhel \
 	tests/cluster/rules \
 	tests/cluster/service \
 	tests/cluster/setup \
