@@ -167,7 +167,7 @@ exit 0
 
 %postun selinux
 if [ "$1" -eq 0 ]; then
-    semodule -n -s targeted -X 200 -r hotwarm
+    semodule -n -s targeted -X 200 -r hotwarm >/dev/null
     selinuxenabled && load_policy && restorecon -RiF /run/hotwarm
 fi
 exit 0
