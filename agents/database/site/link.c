@@ -104,7 +104,7 @@ static int fail(int error, const char *text, char why[LINK_WHY_BYTES])
 static int await_answer(int fd, char *answer, size_t size, uint64_t until_ms,
                         char why[LINK_WHY_BYTES])
 {
-    char text[LINK_TEXT_BYTES];
+    char text[LINK_TEXT_BYTES] = "";
     size_t len = 0;
 
     while (len < 2 || text[len - 1] != '\0') {

@@ -271,7 +271,8 @@ static void admit(struct connection fresh, int listener,
     connection = mem_calloc(1, sizeof *connection);
     *connection = fresh;
     fresh.all->count++;
-    getsockname(fresh.fd, &connection->own.any, &(socklen_t){sizeof fresh.own});
+    getsockname(fresh.fd, &connection->own.any,
+                &(socklen_t){sizeof(union address)});
     if (is_caller(connection))
         note_stranger(connection);
     if (pthread_create(&thread, attributes, run_connection, connection) != 0)

@@ -65,7 +65,7 @@ static int ask(const char *path, const char *host, const char *port,
 {
     const uint64_t until_ms = now_ms() + ANSWER_MS;
     SSL_CTX *context = load_secret(path, "");
-    char answer[LINK_TEXT_BYTES];
+    char answer[LINK_TEXT_BYTES] = "";
     int len = 0, got, error;
     SSL *channel;
 
