@@ -12,8 +12,8 @@ static const char *const summaries[] = {
                         "over when it has all of them, and this one "
                         "becomes its standby. Nothing is lost or copied. "
                         "Clients must connect to the other site.",
-    [SITE_ORDER_CANCEL] = "This site takes writes again, as soon as it is "
-                          "certain that the other site will not take over.",
+    [SITE_ORDER_CANCEL] = ("This site takes writes again, as soon as it is "
+                           "certain that the other site will not take over."),
     [SITE_ORDER_PROMOTE] =
         "This site takes writes, without the other site's consent.",
     [SITE_ORDER_OPEN] =
