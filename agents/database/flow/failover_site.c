@@ -314,7 +314,7 @@ static enum failover_result isolate(struct failover *failover,
         failover, rc != 0 ? rc : failover_monitor_server(failover, status));
 }
 
-/* Who has writes that the relay is to open with, and lacks; or NULL. After a change of the relay, a node
+/* A node with writes that the relay needs before it opens, or NULL. After a change of the relay, a node
  * here may have more. */
 static const char *find_more(const struct fitness_view *view,
                              const struct position *own, struct position *until)
@@ -508,7 +508,7 @@ static enum failover_result advance(struct failover *failover,
     default:
         return stay_closed(failover, record->site.role);
     }
-    /* The record may have been created anew, at a site that was the standby. */
+    /* The record may have been created again, at a site that was the standby. */
     if (!failover_site_admits(failover, record) &&
         record->site.role == SITE_NONE) {
         failover->informed = failover_site_call(failover);
