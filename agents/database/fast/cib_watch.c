@@ -1,9 +1,11 @@
 #include "agents/database/fast/cib_watch.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -35,13 +37,19 @@ enum { WATCH_NICE = 10, RETRY_S = 1, UNUSABLE_S = 60, WHY_BYTES = 200 };
     "//diff//change-attr[@name='join' and @value='member'] | "                 \
     "//diff/change[@operation='create']//node_state[@join='member']"
 
-#define CIB(F) F(cib_new) F(g_main_context_iteration)
+#define CIB(F) F(cib_new) F(g_main_context_iteration) F(g_timeout_add)
+
+/* The line for CIB_WATCH_DRIFT. */
+#define DRIFT "~"
 
 static struct {
     CIB(LIBRARY_MEMBER)
 } library;
 
-/* The parent takes any line for a change. The first one says why the child cannot work. */
+/* Whether the CIB has changed since the last on_period. libcib's callback has no context. */
+static bool has_drifted;
+
+/* An empty line is a change. The first one says why the child cannot work. */
 static void say(const char *text)
 {
     if (dprintf(STDOUT_FILENO, "%s\n", text) < 0)
@@ -53,6 +61,20 @@ static void on_notification(const char *event, xmlNode *message)
     (void)event;
     if (xml_find(message, CHANGES, NULL, NULL) > 0)
         say("");
+    else
+        has_drifted = true;
+}
+
+/* A rule with a date changes its result without a change of the CIB. */
+static gboolean on_period(gpointer context)
+{
+    cib_t *cib = context;
+
+    if (has_drifted || cib->cmds->query(cib, "//date_expression", NULL,
+                                        cib_xpath | cib_sync_call) != -ENXIO)
+        say(DRIFT);
+    has_drifted = false;
+    return TRUE;
 }
 
 static void on_disconnection(void *context)
@@ -87,6 +109,7 @@ static void watch(bool reports)
                                        on_notification) != 0)
         return;
     say("");
+    library.g_timeout_add(CIB_WATCH_PERIOD_MS, on_period, cib);
     for (;;)
         library.g_main_context_iteration(NULL, TRUE);
 }
@@ -125,9 +148,11 @@ int cib_watch_start(char *why, size_t why_size)
     return -1;
 }
 
-bool cib_watch_read(int fd)
+enum cib_watch_news cib_watch_read(int fd)
 {
-    char lines[256];
+    char lines[256] = "\n";
 
-    return read(fd, lines, sizeof lines) > 0;
+    if (read(fd, lines + 1, sizeof lines - 2) <= 0)
+        return CIB_WATCH_ENDED;
+    return strstr(lines, "\n\n") != NULL ? CIB_WATCH_CHANGE : CIB_WATCH_DRIFT;
 }

@@ -314,10 +314,12 @@ static void on_signal(struct resident *resident)
 
 static void on_cib(struct resident *resident)
 {
-    if (cib_watch_read(resident->fds[CIB].fd))
-        tell(resident, RESIDENT_ON_CIB);
-    else
+    enum cib_watch_news news = cib_watch_read(resident->fds[CIB].fd);
+
+    if (news == CIB_WATCH_ENDED)
         close_source(resident, CIB);
+    tell(resident,
+         news == CIB_WATCH_CHANGE ? RESIDENT_ON_CIB : RESIDENT_ON_DRIFT);
 }
 
 static void on_address(struct resident *resident)

@@ -12,7 +12,10 @@ enum {
     OFFERS_MS = 8000,   /* the longest time between two offers */
     FOLLOW_MS = 250,
     GIVE_UP_MS = 1000, /* after a lapse */
-    IDLE_MS = 60000
+    DRIFT_MS = 30000,  /* until an assessment that is not urgent */
+    IDLE_MS = 60000,
+    RECHECK_MS =
+        900000 /* between assessments of an unchanged CIB, as Pacemaker's */
 };
 
 /* One call of resident_core_step. */
@@ -376,7 +379,8 @@ static void start_job(const struct turn *turn, struct resident_job *job,
                       enum resident_effect_kind effect, unsigned facts)
 {
     job->phase = RESIDENT_RUNS;
-    job->due_ms = turn->now_ms + IDLE_MS;
+    job->due_ms =
+        turn->now_ms + (effect == RESIDENT_START_STEP ? IDLE_MS : RECHECK_MS);
     emit(turn, effect, facts);
 }
 
@@ -559,7 +563,9 @@ static void on_assessment(const struct turn *turn)
     if (core->state == RESIDENT_WATCHING && next->rank < 0)
         core->assessment.pause_ms =
             earlier(core->assessment.pause_ms, UNRANKED_MS);
-    want_later(turn, &core->assessment);
+    /* "Not managed" may also be the result of a run that has failed. */
+    if (core->assessment.pause_ms < DRIFT_MS || !next->managed)
+        want_later(turn, &core->assessment);
     core->assessment.phase = RESIDENT_HAS_ANSWERED;
 }
 
@@ -601,6 +607,13 @@ static void on_cib(const struct turn *turn)
     job->due_ms = earlier(job->due_ms, turn->now_ms);
 }
 
+static void on_drift(const struct turn *turn)
+{
+    struct resident_job *job = &turn->core->assessment;
+
+    job->due_ms = earlier(job->due_ms, turn->now_ms + DRIFT_MS);
+}
+
 struct resident_core resident_core_new(uint64_t lease_ms)
 {
     return (struct resident_core){
@@ -627,6 +640,7 @@ void resident_core_step(struct resident_core *core,
         [RESIDENT_ON_ENDING] = on_ending,
         [RESIDENT_ON_VACANCY] = on_vacancy,
         [RESIDENT_ON_CIB] = on_cib,
+        [RESIDENT_ON_DRIFT] = on_drift,
         [RESIDENT_ON_WAKE] = want_step};
     const struct turn turn = {core, event, effects, event->now_ms};
 

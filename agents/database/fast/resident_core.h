@@ -57,6 +57,7 @@ struct resident_event {
         RESIDENT_ON_ENDING,  /* it has changed, and its term is ending */
         RESIDENT_ON_VACANCY, /* the primary has released the lease */
         RESIDENT_ON_CIB,     /* Pacemaker's configuration has changed */
+        RESIDENT_ON_DRIFT,   /* its choice may have changed otherwise */
         RESIDENT_ON_WAKE,    /* anything else that a step must look at */
         RESIDENT_EVENTS
     } kind;

@@ -462,6 +462,35 @@ static void a_standby_asks_only_once_pacemaker_would_promote_it(void **state)
     assert_string_equal(tick_after(0), "ask");
 }
 
+/* Ends the running assessment, and returns the time until the next one begins. */
+static uint64_t pause_after(struct simulation simulation)
+{
+    const uint64_t ended_ms = now_ms;
+
+    assess(simulation);
+    while (strcmp(tick_after(effects.wake_ms > now_ms ? effects.wake_ms - now_ms
+                                                      : 0),
+                  "assess") != 0) {
+        if (core.step.phase == RESIDENT_RUNS)
+            finish_step(FAILOVER_IDLE);
+    }
+    return now_ms - ended_ms;
+}
+
+static void an_unchanged_cluster_is_rarely_simulated(void **state)
+{
+    (void)state;
+    begin(FIRST, FAILOVER_IDLE);
+    for (uint64_t ms = 1000; ms <= 16000; ms *= 2)
+        assert_int_equal(pause_after(FIRST), ms);
+    assert_int_equal(pause_after(FIRST), 900000);
+    tell(RESIDENT_ON_DRIFT);
+    assert_int_equal(pause_after(FIRST), 30000);
+    assert_int_equal(pause_after(FIRST), 900000);
+    assert_int_equal(pause_after((struct simulation){.rank = -1}), 32000);
+    assert_int_equal(pause_after((struct simulation){.rank = -1}), 60000);
+}
+
 static void a_routine_step_gives_way_to_a_takeover(void **state)
 {
     (void)state;
@@ -579,6 +608,7 @@ int main(void)
         cmocka_unit_test(an_unmanaged_primary_offers_nothing),
         cmocka_unit_test(a_standby_leaves_the_lease_to_better_candidates),
         cmocka_unit_test(a_standby_asks_only_once_pacemaker_would_promote_it),
+        cmocka_unit_test(an_unchanged_cluster_is_rarely_simulated),
         cmocka_unit_test(a_routine_step_gives_way_to_a_takeover),
         cmocka_unit_test(a_lease_from_an_earlier_term_is_asked_for_again),
         cmocka_unit_test(steps_that_fail_or_ask_for_more_are_spaced_out),
