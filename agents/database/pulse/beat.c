@@ -19,6 +19,9 @@
 
 enum { TICK_MS = 100, BEAT_MS = 300, LOOK_MS = 50, LINGER_MS = 3000 };
 
+/* A standby is probed in fewer beats: nobody waits for its fault, and a claim probes it again. */
+enum { STANDBY_BEATS = 3, STANDBY_PROBES_PER_TIMEOUT = 10 };
+
 enum probe { SERVER, DISK, PROBES };
 
 static void (*const reactions[])(struct ocf *ocf) = {reaction_note,
@@ -44,6 +47,7 @@ struct beat {
     struct worker workers[PROBES];
     pid_t reactions[REACTIONS];
     int signals;
+    unsigned beats; /* since the last probes */
     uint64_t tick_ms, beat_ms, hosted_ms, unlinked_ms;
     char link_trouble[PULSE_WHY_BYTES];
 };
@@ -187,6 +191,7 @@ static void on_answer(struct worker *worker)
 
 static void ask_all(struct beat *beat)
 {
+    beat->beats = 0;
     find_server(beat);
     for (enum probe i = 0; beat->server.pid != 0 && i < PROBES; i++) {
         if (beat->workers[i].pid == 0)
@@ -249,6 +254,16 @@ static void judge(struct beat *beat)
         start_reactions(beat);
 }
 
+static bool are_probes_due(const struct beat *beat)
+{
+    const uint64_t pause_ms =
+        beat->judgement.timeout_ms / STANDBY_PROBES_PER_TIMEOUT;
+
+    return beat->server.pid == 0 || beat->beats >= STANDBY_BEATS ||
+           (beat->beats + 1) * (uint64_t)BEAT_MS > pause_ms ||
+           followers_is_promoted(ocf_instance(beat->ocf));
+}
+
 static void on_tick(struct beat *beat)
 {
     uint64_t now_ms = ocf_now_ms();
@@ -258,10 +273,12 @@ static void on_tick(struct beat *beat)
     watch_link(beat);
     for (enum probe i = 0; i < PROBES; i++)
         watch_progress(beat, i);
-    if (now_ms >= beat->beat_ms) {
-        beat->beat_ms = now_ms + BEAT_MS;
+    if (now_ms < beat->beat_ms)
+        return;
+    beat->beat_ms = now_ms + BEAT_MS;
+    beat->beats++;
+    if (are_probes_due(beat))
         ask_all(beat);
-    }
 }
 
 static void on_hasten(struct beat *beat)
