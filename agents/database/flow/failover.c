@@ -133,6 +133,23 @@ bool failover_another_serves(struct failover *failover)
     return failover->serves;
 }
 
+/* The least position of a node that waits for the relay to catch up; empty if there is none. */
+static struct position find_ahead(const struct record *record,
+                                  const struct position *relay)
+{
+    struct position least = {0};
+
+    for (size_t i = 0; i < record->count; i++) {
+        const struct record_node *node = &record->nodes[i];
+
+        if (node->final && !node->diverged && node->copies == 0 &&
+            position_compare(&node->position, relay) == POSITION_AHEAD &&
+            (least.count == 0 || position_has(&least, &node->position)))
+            least = node->position;
+    }
+    return least;
+}
+
 /* A server that has restarted may not know its newest commit, so that is kept while the data have it. */
 static void publish_site(struct failover *failover, const struct record *record)
 {
@@ -161,6 +178,11 @@ static void publish_site(struct failover *failover, const struct record *record)
     if (own.sound && failover->writable &&
         !position_has(&failover->position, &failover->relayed))
         own.lacks = failover->relayed;
+    else if (own.sound && failover->writable &&
+             !position_has(&failover->position, &failover->beyond))
+        own.lacks = failover->beyond;
+    else if (own.sound && failover->relays)
+        own.lacks = find_ahead(record, &own.position);
     if (works && !failover->writable)
         own.lag = failover->lag;
     if (own.lag.commit_ms < 0 && position_has(&own.position, &old.position))

@@ -144,7 +144,8 @@ struct failover {
     char relay_trouble[SITE_WHY_BYTES];
     struct site_lag lag;
     struct position
-        relayed; /* the other site had it before `position` was read */
+        relayed, /* the other site's relay had it before `position` was read */
+        beyond;  /* so had a node there that is ahead of the relay */
     /* Of failover_publish. `primary` is the record's; `serves`: it has reported that it takes
      * writes, and is not about to be replaced. */
     enum failover_successor successor;

@@ -277,8 +277,10 @@ enum failover_result failover_monitor_primary(struct failover *failover)
         struct site_report other;
 
         failover->site->load(failover->online_context, true, &other);
-        if (other.role == SITE_STANDBY)
+        if (other.role == SITE_STANDBY) {
             failover->relayed = other.position;
+            failover->beyond = other.lacks;
+        }
     }
     result = failover_driver_result(failover,
                                     failover_monitor_server(failover, &status));
@@ -399,6 +401,23 @@ static int keep_following(struct failover *failover,
     return 0;
 }
 
+/* A node that has added the other site's writes to dropped ones only seems to be ahead of its relay. */
+static bool waits_in_vain(const struct failover *failover,
+                          const struct record *record,
+                          const struct position *position)
+{
+    struct site_report other;
+
+    if (failover->site == NULL || record->site.role != SITE_STANDBY ||
+        position_compare(position, record_noted(record)) != POSITION_AHEAD)
+        return false;
+    failover->site->load(failover->online_context, true, &other);
+    return other.role == SITE_ACTIVE && other.sound &&
+           other.epoch == record->site.epoch && other.lacks.count > 0 &&
+           position_has(position, &other.lacks) &&
+           !position_has(record_noted(record), &other.lacks);
+}
+
 static int join(struct failover *failover, const struct record *record,
                 const struct driver_status *status,
                 enum failover_result *result)
@@ -407,6 +426,12 @@ static int join(struct failover *failover, const struct record *record,
     int rc;
 
     decision_join(record, failover->self, &status->position, &decision);
+    if (decision.verdict == VERDICT_WAIT && decision.why[0] != '\0' &&
+        waits_in_vain(failover, record, &status->position)) {
+        decision.verdict = VERDICT_REBUILD;
+        snprintf(decision.why, sizeof decision.why,
+                 "%s holds writes that " SITE_NODE " lacks", failover->self);
+    }
     if (decision.verdict == VERDICT_REBUILD ||
         (status->refused && decision.verdict == VERDICT_GO)) {
         if (decision.why[0] == '\0')

@@ -55,7 +55,8 @@ struct site_report {
     char node[RECORD_NAME_BYTES]; /* the promoted one */
     /* One that the primary has had in this term. Of an offer: it has every acknowledged write. */
     struct position position;
-    /* Of a primary: a position that the other site has reported, and that is not of its history. */
+    /* Of a primary: a position that the other site has reported, and that is not of its history.
+     * Of a relay: that of a node which is ahead of it, so that the primary judges that too. */
     struct position lacks;
     bool sound; /* it takes writes, or follows the other site; else `why` */
     char why[SITE_WHY_BYTES];
