@@ -156,6 +156,9 @@ int mysql_copy_input_clone(const struct mysql_session *session,
         write_options(session, donor) != 0)
         return 1;
     mysql_paths_file(ocf, MYSQL_IN_DATA, MYSQL_COPY_DIRECTORY "/new", path);
+    /* CLONE adds connections while it is slow. On a full link they starve each other, and time out. */
+    if (strcmp(donor, SITE_NODE) == 0)
+        buf_printf(&text, "SET GLOBAL clone_max_concurrency=1;\n");
     buf_printf(&text,
                "SET GLOBAL clone_max_data_bandwidth=%" PRId64 ";\n"
                "SET GLOBAL clone_valid_donor_list='%s:%u';\n"
