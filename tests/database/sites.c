@@ -374,6 +374,15 @@ static void haunt(struct failover *failover, const struct record *record)
     failover_site_hear(failover, &report);
 }
 
+static void reinit_relay(struct site *site)
+{
+    struct record record = site->record;
+
+    if (record.site.role == SITE_STANDBY && model.depth == 0 &&
+        override_reinit(&record, record.primary) == OVERRIDE_DONE)
+        store(site, &record);
+}
+
 static void disturb(struct site_node *node)
 {
     struct site *site = node->site;
@@ -401,6 +410,8 @@ static void disturb(struct site_node *node)
         order(site, site->given_up ? SITE_ORDER_FOLLOW : SITE_ORDER_OPEN, NULL);
     else if (what < 28)
         haunt(&failover, &site->record);
+    else if (what < 29)
+        reinit_relay(site);
     else if (site_report_parse(
                  model.late[site - world.sites][model_chance(LATE)], &late))
         failover_site_hear(&failover, &late);

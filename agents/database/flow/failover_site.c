@@ -293,7 +293,9 @@ static enum failover_result relay(struct failover *failover)
         return failover_demote(failover, false);
     if (record.site.role != SITE_STANDBY || !leads(failover, &record))
         return FAILOVER_DONE;
-    return is_source(&record, &other) && needs_copy(&status, &other)
+    return is_source(&record, &other) &&
+                   (record_get(&record, failover->self)->copies > 0 ||
+                    needs_copy(&status, &other))
                ? copy(failover)
                : follow(failover, &record, &status, &other);
 }

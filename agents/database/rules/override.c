@@ -83,7 +83,9 @@ enum override_result override_reinit(struct record *record, const char *node)
 
     if (own == NULL)
         return OVERRIDE_UNREPORTED;
-    if (may_serve(record) && strcmp(record->primary, node) == 0)
+    /* A relay takes no writes, and may be its site's only node. */
+    if (may_serve(record) && strcmp(record->primary, node) == 0 &&
+        record->site.role != SITE_STANDBY)
         return OVERRIDE_SERVING;
     if (!site_is_standby(record) && !has_source(record, own))
         return OVERRIDE_NO_SOURCE;

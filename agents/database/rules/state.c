@@ -147,8 +147,8 @@ static const struct transition {
      "`hotwarm adopt` has declared its data to be the database."},
     {STATE_ON_ADOPT, OTHER, ANY & ~NEW, DETACHED | COPYING,
      "Older data can follow; all others are replaced."},
-    {STATE_ON_REINIT, SELF, ANY & ~(NEW | PRIMARY), COPYING,
-     "`hotwarm reinit` has asked for a copy."}};
+    {STATE_ON_REINIT, SELF, ANY & ~NEW, COPYING,
+     "`hotwarm reinit` has asked for a copy. A primary must be a relay."}};
 
 enum { TRANSITION_COUNT = sizeof TRANSITIONS / sizeof TRANSITIONS[0] };
 

@@ -111,6 +111,18 @@ static void change_members(const char *self)
     step(&next, STATE_ON_MEMBERS, self);
 }
 
+/* Only a relay can be both the primary and copied. */
+static bool reinit(struct record *next, const char *self)
+{
+    bool done;
+
+    if (pick(4) == 0 && record_is_primary(next, self))
+        next->site.role = SITE_STANDBY;
+    done = override_reinit(next, self) == OVERRIDE_DONE;
+    next->site.role = SITE_NONE;
+    return done;
+}
+
 static void replace_data(const char *self)
 {
     struct record next = record;
@@ -119,7 +131,7 @@ static void replace_data(const char *self)
     if (pick(4) == 0 &&
         override_adopt(&next, self, pick(2) == 0) == OVERRIDE_DONE) {
         step(&next, STATE_ON_ADOPT, self);
-    } else if (pick(3) == 0 && override_reinit(&next, self) == OVERRIDE_DONE) {
+    } else if (pick(3) == 0 && reinit(&next, self)) {
         step(&next, STATE_ON_REINIT, self);
     } else if (own != NULL && own->final && !own->foreign) {
         own->copies = record.term; /* as failover.c's begin_copy */
