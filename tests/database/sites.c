@@ -4,7 +4,8 @@
  *
  * Each call of the flow is a place where servers, other agents and the administrator go on, and
  * where the action may be killed. Reports are lost, late and repeated. A run pairs the sites, moves
- * twice, and then has rounds of faults, after each of which all must become well.
+ * twice, and then has rounds of faults, after each of which all must become well. At the end, the
+ * standby site loses its record.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -511,6 +512,12 @@ static void pair(void)
     used->precious = false;
 }
 
+static void run_steps(void)
+{
+    for (int i = 0; i < FAULT_STEPS; i++)
+        step();
+}
+
 /* The relay fails while the sites are apart, and a node returns that has been off for long. */
 static void return_stale(struct site *site)
 {
@@ -522,8 +529,7 @@ static void return_stale(struct site *site)
 
     stale->busy = true;
     end_server(stale, true);
-    for (int i = 0; i < FAULT_STEPS; i++)
-        step();
+    run_steps();
     world.cut = true;
     end_server(relay, true);
     stale->runs = stale->promoted = true;
@@ -533,6 +539,32 @@ static void return_stale(struct site *site)
     if (record_is_primary(&site->record, stale->name) &&
         stale->len < current->len)
         model_breaks("a stale node is the relay beside a current one");
+}
+
+/* The standby site's replica group is created again during a cut, with or without a restart of its
+ * servers. The administrator types what the status says about the data. */
+static void lose_record(struct site *site)
+{
+    struct site *other = site_servers_other(site);
+    struct record record;
+
+    world.cut = true;
+    if (model_chance(2) == 0)
+        turn_off(site);
+    site->off = false;
+    site->record = (struct record){.term = 0};
+    site->report[0] = site->heard[0] = '\0';
+    run_steps();
+    record = site->record;
+    if (site_is_standby(&record) &&
+        override_adopt(&record, site->nodes[0].name, true) == OVERRIDE_DONE)
+        store(site, &record);
+    run_steps();
+    world.cut = false;
+    run_steps();
+    if (site_may_open(&site->record) ||
+        other->record.site.role != SITE_ACTIVE || !promoted(other)->open)
+        model_breaks("a site without a record displaces the active one");
 }
 
 static void run_seed(uint64_t seed)
@@ -568,10 +600,11 @@ static void run_seed(uint64_t seed)
         return_stale(site_servers_other(active));
     for (int round = 0; round < ROUNDS && world.broken == NULL; round++) {
         world.faults = true;
-        for (int i = 0; i < FAULT_STEPS; i++)
-            step();
-        become_well();
+        run_steps();
+        active = become_well();
     }
+    if (world.broken == NULL)
+        lose_record(site_servers_other(active));
 }
 
 int main(int argc, char **argv)

@@ -53,7 +53,7 @@ static const char *fault_of(const struct site_report *report)
         [SITE_RECALLING] = "is cancelling a move",
         [SITE_STANDBY] = "does not follow",
         [SITE_TAKING] = "is taking over",
-        [SITE_UNSURE] = "is closed after an outage",
+        [SITE_UNSURE] = "is closed until it hears from the other one",
         [SITE_DEPOSED] =
             "has been replaced as the active site, and does not follow"};
 

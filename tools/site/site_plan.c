@@ -29,7 +29,7 @@ static const char *const choices[SITE_ROLES] = {
     [SITE_STANDBY] = "is the standby; it allows promote",
     [SITE_TAKING] = "is taking over; it allows promote",
     [SITE_UNSURE] =
-        "has not heard from the other one since its outage; it allows open",
+        "has not heard from the other one since it started; it allows open",
     [SITE_DEPOSED] =
         "has been replaced as the active site; it allows follow and promote"};
 
@@ -119,7 +119,8 @@ bool site_plan_make(const struct site_plan *plan, json_t *result)
                 : site->role == SITE_ACTIVE
                     ? "This site is the active one already."
                     : "That is under way already.");
-    if (site->epoch == 0 || !tree_has(result, "site_role"))
+    if ((site->epoch == 0 && answer == SITE_REFUSED) ||
+        !tree_has(result, "site_role"))
         findings_add(result, SITES_NONE, group->name);
     else if (*cluster_parameter(group->resource, "site_nodes") == '\0')
         findings_add(result, SITES_NO_NODES, group->name, group->name);

@@ -483,6 +483,9 @@ enum failover_result failover_report(struct failover *failover, bool ending,
         record = old;
         if (record.term == 0 && failover->founds)
             site_found(&record, failover->now_ms);
+        if (record.term == 0 && record.site.role == SITE_NONE &&
+            failover->site != NULL && result == FAILOVER_DONE && !data.empty)
+            site_doubt(&record);
         if (result == FAILOVER_DONE)
             decision_report(&record, failover->self, &data);
         record.ending = record.ending ||

@@ -510,7 +510,7 @@ static enum failover_result advance(struct failover *failover,
     default:
         return stay_closed(failover, record->site.role);
     }
-    /* The record may have been created again, at a site that was the standby. */
+    /* The record may be from before the pairing, or of a site that was built again without data. */
     if (!failover_site_admits(failover, record) &&
         record->site.role == SITE_NONE) {
         failover->informed = failover_site_call(failover);

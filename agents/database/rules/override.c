@@ -34,9 +34,9 @@ enum override_result override_adopt(struct record *record, const char *node,
             ? own->copies > 0 && !own->empty
             : strcmp(own->position.parts[0].author, RECORD_RESTORING) == 0)
         return OVERRIDE_NO_DATA;
-    /* A new standby site that has never followed becomes a database of its own. */
-    if (record->site.epoch == 0)
-        record->site = (struct record_site){.role = SITE_NONE};
+    /* A standby site that has never followed may be an earlier one that has lost its record. */
+    if (record->site.epoch == 0 && site_is_standby(record))
+        record->site = (struct record_site){.role = SITE_UNSURE};
     /* A term whose primary is final without a write, so that only its data count. */
     record->term++;
     snprintf(record->primary, sizeof record->primary, "%s", node);

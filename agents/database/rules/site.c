@@ -48,8 +48,9 @@ void site_explain(const struct record *record, const char *resource,
         [SITE_TAKING] =
             "this site lacks writes that it is to open with. Cancel a move at "
             "the other site; or, to accept the loss: hotwarm site promote",
-        [SITE_UNSURE] = "this site was down, and cannot ask the other one. If "
-                        "that has not been promoted: hotwarm site open",
+        [SITE_UNSURE] =
+            "this site was down or has a new record, and cannot ask the other "
+            "one. If that is not the active one: hotwarm site open",
         [SITE_DEPOSED] = "the other site has been promoted. To become its "
                          "standby: hotwarm site follow"};
     const char *text = texts[record->site.role];
@@ -202,7 +203,7 @@ enum site_answer site_order(struct record *record, enum site_order order,
     struct record_site *site = &record->site;
     enum site_role role = next[order][site->role];
 
-    if (role == SITE_NONE || site->epoch == 0)
+    if (role == SITE_NONE || (site->epoch == 0 && order != SITE_ORDER_OPEN))
         return SITE_REFUSED;
     if (role == site->role && role != SITE_TAKING)
         return SITE_ALREADY;
@@ -261,18 +262,31 @@ static void hear_of_move(struct record *record, const struct site_report *other,
     }
 }
 
-/* A standby site that has followed before does not pair with a new record: that may be of an empty
- * database, which would replace the only data that are left. */
+/* Of a record that has had no partner, and is no standby site's. A standby site that has followed before
+ * does not pair with it: it may be of an empty database, which would replace the only data that are left. */
+static void meet(struct record *record, const struct site_report *other,
+                 bool fresh)
+{
+    struct record_site *site = &record->site;
+
+    if (other->epoch == 0) {
+        site->role = site->role == SITE_NONE ? SITE_ACTIVE : site->role;
+        site->epoch = 2;
+    }
+    if (other->epoch == 0 || other->role != SITE_STANDBY)
+        site->pair = other->pair;
+    else if (site->role == SITE_UNSURE && fresh)
+        set_role(record, SITE_ACTIVE);
+}
+
 static void hear(struct record *record, const struct site_report *other,
                  bool fresh)
 {
     struct record_site *site = &record->site;
 
-    if (site->role == SITE_NONE && other->epoch == 0)
-        *site = (struct record_site){.role = SITE_ACTIVE, .epoch = 2};
-    if (site->role == SITE_NONE
-            ? other->role != SITE_STANDBY
-            : site->role == SITE_ACTIVE && other->epoch == 0)
+    if (site->epoch == 0 && !site_is_standby(record))
+        meet(record, other, fresh);
+    if (site->role == SITE_ACTIVE && other->epoch == 0)
         site->pair = other->pair;
     if (is_in_charge(site->role) && other->role == SITE_ACTIVE &&
         other->epoch > site->epoch)
@@ -301,7 +315,7 @@ bool site_hear(struct record *record, const struct site_report *other,
 {
     const struct record_site old = record->site, *site = &record->site;
 
-    if (record->term > 0 && other->role != SITE_NONE)
+    if (record->term > 0 && (other->epoch > 0 || other->role == SITE_STANDBY))
         hear(record, other, fresh);
     return site->role != old.role || site->pair != old.pair ||
            site->epoch != old.epoch || site->move != old.move ||

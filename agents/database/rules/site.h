@@ -17,6 +17,8 @@
  *   A site acts only on reports of its `pair`. A new standby site takes the place of the former one,
  *   which gets it back by a promotion.
  *
+ *   A new record that finds data may have replaced that of a standby site. So it begins as UNSURE.
+ *
  *   At a standby site, the record's primary is the relay: it is read-only, and follows SITE_NODE. A
  *   member is a node whose data the relay continues. In all other roles the rules of decision.h
  *   hold, but only an ACTIVE site makes its primary writable.
@@ -120,7 +122,7 @@ void site_found(struct record *record, uint64_t now_ms);
 bool site_hear(struct record *record, const struct site_report *other,
                bool fresh);
 
-/* Of an ACTIVE site that has been down. */
+/* Of an ACTIVE site that has been down, or of a record without a term that finds data. */
 void site_doubt(struct record *record);
 
 /* Of a CLOSING site whose primary has closed at `position`. */
