@@ -21,6 +21,7 @@
 #include "agents/database/report/details.h"
 #include "agents/database/report/events.h"
 #include "agents/database/rules/node_list.h"
+#include "agents/database/site/link.h"
 
 enum {
     /* How long a start waits for a server that is loading, without and with a primary
@@ -179,6 +180,10 @@ static int start_server(struct action *action)
         record_store_group.read(&action->store, &record) == 0 &&
         record_store_group.read_health(&action->store, &record, health) == 0;
 
+    if (known && record.term == 0 && action->failover.founds &&
+        action->failover.site == NULL)
+        return OCF_FAIL(action->ocf, OCF_ERR_ARGS,
+                        "site_standby " LINK_NEEDS_NODES);
     for (size_t i = 0; known && i < record.count; i++) {
         if (strcmp(record.nodes[i].name, action->self) == 0)
             continue;

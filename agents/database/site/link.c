@@ -38,11 +38,15 @@ bool link_are_hosts(const char *text)
 
 const char *link_clash(const struct ocf *ocf, size_t *param)
 {
+    if (strcmp(ocf_action_name(ocf), "validate-all") != 0)
+        return NULL;
+    *param = DATABASE_SITE_STANDBY;
+    if (!link_is_set(ocf))
+        return ocf_number(ocf, DATABASE_SITE_STANDBY) == 1 ? LINK_NEEDS_NODES
+                                                           : NULL;
     *param = DATABASE_SITE_NODES;
-    return link_is_set(ocf) && !ocf_given(ocf, DATABASE_SITE_SECRET) &&
-                   strcmp(ocf_action_name(ocf), "validate-all") == 0
-               ? "needs site_secret_file"
-               : NULL;
+    return ocf_given(ocf, DATABASE_SITE_SECRET) ? NULL
+                                                : "needs site_secret_file";
 }
 
 /* --- the secret --- */

@@ -32,6 +32,9 @@
 
 bool link_is_set(const struct ocf *ocf);
 
+/* Of site_standby. */
+#define LINK_NEEDS_NODES "needs site_nodes, the nodes of the active site"
+
 /* For the parameter site_nodes, and for ocf_agent.clash. Only validate-all refuses that. */
 bool link_are_hosts(const char *text);
 const char *link_clash(const struct ocf *ocf, size_t *param);
