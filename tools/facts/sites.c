@@ -11,11 +11,11 @@
 #include "tools/facts/cluster.h"
 #include "tools/facts/run.h"
 
-enum { USUAL_MONITOR_MS = 5000, CALL_MS = 10000 };
+enum { CALL_MS = 10000 };
 
 /* ---- the reports ---- */
 
-/* Each monitor of the promoted node calls the other site. One may be missed. */
+/* Each monitor of the promoted node calls the other site. */
 static uint64_t recent_ms(const json_t *resource)
 {
     char *unit;
@@ -27,7 +27,7 @@ static uint64_t recent_ms(const json_t *resource)
 
     if (strncmp(unit, "ms", 2) != 0)
         ms *= *unit == 'm' ? 60000 : 1000;
-    return CALL_MS + 2 * (ms > USUAL_MONITOR_MS ? ms : USUAL_MONITOR_MS);
+    return site_report_lasts_ms(ms);
 }
 
 static uint64_t age_ms(const struct site_report *report)
@@ -40,6 +40,12 @@ static uint64_t age_ms(const struct site_report *report)
 static bool is_standby(enum site_role role)
 {
     return role == SITE_STANDBY || role == SITE_TAKING;
+}
+
+/* A relay's node answers with its last report, also if no monitor renews that. */
+static bool is_overdue(const struct site_report *other)
+{
+    return is_standby(other->role) && age_ms(other) >= other->lasts_ms;
 }
 
 /* NULL: it does what its role demands. */
@@ -84,6 +90,9 @@ static void find_trouble(struct sites *sites)
         snprintf(text, size, "%s site %s%s%s.",
                  faulty == own ? "This" : "The other", fault_of(faulty),
                  *faulty->why != '\0' ? ": " : "", faulty->why);
+    else if (is_overdue(other))
+        snprintf(text, size,
+                 "The other site's relay has not been monitored lately.");
     else if (own->role == other->role || own->epoch != other->epoch)
         snprintf(text, size,
                  "The other site has not reported since the roles changed.");
@@ -121,7 +130,10 @@ void sites_describe(const struct sites *sites, const json_t *resource,
     const struct site_lag *lag =
         is_standby(role) ? &sites->own.lag : &sites->other.lag;
     /* A lag of 0 may have been measured before replication ended. */
-    const int least = follows ? 0 : sites->heard && sites->reported ? 1 : -1;
+    const int least =
+        follows                                                         ? 0
+        : sites->heard && sites->reported && !is_overdue(&sites->other) ? 1
+                                                                        : -1;
     char bytes[40] = "unknown", delay[40] = "unknown";
 
     if (active && *nodes == '\0')

@@ -44,21 +44,28 @@ static void save_key(struct action *action, const char *key,
     GROUP_ASK(store, "SET", GROUP_KEY(store, key, NULL), text);
 }
 
+/* The sites' clocks may differ, so a report is sent with the time that it has left. */
 static void load(void *context, bool other, struct site_report *report)
 {
+    uint64_t now_ms = event_now_ms(), age_ms;
+
     load_key(context, other ? SITE_OTHER_KEY : SITE_KEY, report);
+    age_ms = now_ms > report->at_ms ? now_ms - report->at_ms : 0;
+    report->lasts_ms -= age_ms < report->lasts_ms ? age_ms : report->lasts_ms;
+    report->at_ms = now_ms;
 }
 
 static void save(void *context, const struct site_report *own)
 {
     struct action *action = context;
-    struct site_report old;
+    struct site_report old, renewed = *own;
 
     load(action, false, &old);
+    renewed.lasts_ms = site_report_lasts_ms((uint64_t)ocf_meta("interval", 0));
     if (old.role != own->role)
         ocf_log(action->ocf, LOG_NOTICE, "this site's role is now: %s",
                 record_role_name(own->role));
-    save_key(action, SITE_KEY, own);
+    save_key(action, SITE_KEY, &renewed);
 }
 
 static void ask(void *context, const struct site_report *own,

@@ -62,6 +62,15 @@ void site_explain(const struct record *record, const char *resource,
 
 /* --- reports --- */
 
+/* One monitor may be missed, and the next may wait for the other site. */
+uint64_t site_report_lasts_ms(uint64_t monitor_ms)
+{
+    enum { USUAL_MONITOR_MS = 5000, CALL_MS = 10000 };
+
+    return CALL_MS +
+           2 * (monitor_ms > USUAL_MONITOR_MS ? monitor_ms : USUAL_MONITOR_MS);
+}
+
 /* Copies the value of the line with that name; "" if there is none. */
 static const char *find(const char *text, const char *name, char *value,
                         size_t size)
@@ -99,7 +108,8 @@ bool site_report_parse(const char *text, struct site_report *report)
                                .lag = {number(text, "lag_bytes"),
                                        number(text, "lag_ms"),
                                        number(text, "commit")},
-                               .at_ms = (uint64_t)number(text, "at")};
+                               .at_ms = (uint64_t)number(text, "at"),
+                               .lasts_ms = (uint64_t)number(text, "lasts")};
 
     *report = (struct site_report){.lag = {-1, -1, -1}};
     if (read.side > 1 ||
@@ -131,12 +141,12 @@ void site_report_print(const struct site_report *report,
              "\nmove %" PRIu64 "\nterm %" PRIu64 "\nname %" PRIu64
              "\nnode %s\nposition %s\nsound %d\nwhy %.*s\nlag_bytes %" PRId64
              "\nlag_ms %" PRId64 "\ncommit %" PRId64 "\nat %" PRIu64
-             "\nrole %s\n",
+             "\nlasts %" PRIu64 "\nrole %s\n",
              lacks, report->pair, report->side, report->epoch, report->move,
              report->term, report->name, report->node, position, report->sound,
              (int)strcspn(report->why, "\n"), report->why, report->lag.bytes,
              report->lag.ms, report->lag.commit_ms, report->at_ms,
-             record_role_name(report->role));
+             report->lasts_ms, record_role_name(report->role));
 }
 
 void site_report_update(struct site_report *report, const struct record *record)

@@ -65,7 +65,12 @@ struct site_report {
     struct site_lag lag;
     uint64_t
         at_ms; /* since 1970: when it was stored, by the storing site's clock */
+    uint64_t
+        lasts_ms; /* after that, the monitor that should renew it is overdue */
 };
+
+/* For how long a report counts, with that interval of the promoted node's monitor. */
+uint64_t site_report_lasts_ms(uint64_t monitor_ms);
 
 /* False: it is no report, and *report is an empty one. Unknown lines are skipped. */
 bool site_report_parse(const char *text, struct site_report *report);
