@@ -300,20 +300,29 @@ void pgsql_copy_describe_kept(const struct pgsql_paths *paths,
     details_add(details, "kept_command", command);
 }
 
+/* As `shrink` of the script, which removes PG_VERSION first. */
+static bool can_shrink(const struct pgsql_paths *paths, const char *name)
+{
+    char version[PATH_BYTES], transactions[PATH_BYTES];
+
+    snprintf(version, sizeof version, "%s/PG_VERSION", name);
+    snprintf(transactions, sizeof transactions, "%s/transactions", name);
+    return pgsql_paths_has(paths, version) &&
+           !pgsql_paths_has(paths, transactions);
+}
+
 void pgsql_copy_shrink_kept(const struct pgsql_paths *paths)
 {
-    char name[OLD_DATA_NAME_BYTES], path[PATH_BYTES];
+    char name[OLD_DATA_NAME_BYTES];
     struct statvfs disk;
     size_t age = 0;
 
     if (statvfs(paths->data, &disk) != 0 || disk.f_bavail >= disk.f_blocks / 10)
         return;
-    /* The script removes this file first. */
     do {
         if (!old_data_find(&paths->dir, KEPT, age++, name))
             return;
-        snprintf(path, sizeof path, "%s/PG_VERSION", name);
-    } while (!pgsql_paths_has(paths, path));
+    } while (!can_shrink(paths, name));
     ocf_log(paths->ocf, LOG_WARNING,
             "the disk of %s is nearly full: removing all but pg_wal from %s",
             paths->data, name);

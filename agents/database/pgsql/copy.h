@@ -24,7 +24,8 @@
  *   A server can be started on it to read the data. Only the latest one is kept.
  *
  *   A rewind and a copy in place keep only the diverged WAL, under a name of the same form.
- *   The agent never removes that.
+ *   The agent never removes that, nor what it has kept at a standby site: after a disaster, those
+ *   writes were acknowledged.
  *
  * INVARIANTS (tests/ocf/run-pgsql-rejoin)
  *   The old data are unchanged until the job is complete.
