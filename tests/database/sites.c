@@ -207,6 +207,7 @@ static void run(struct site_node *node, enum job job)
     if (node->busy || !node->runs)
         return;
     node->busy = true;
+    failover.unhurried = job == MONITOR && model_chance(2) == 0;
     if (job == MONITOR)
         result = node->promoted ? failover_monitor_primary(&failover)
                                 : failover_monitor_standby(&failover);

@@ -156,7 +156,8 @@ void contact_note_stop(const struct ocf *ocf, bool crashed)
 
 /* --- beside the actions --- */
 
-static bool is_due(struct action *action)
+/* `moves`: the other site does not wait for this process. */
+static bool is_due(struct action *action, bool moves)
 {
     struct site_report own;
     struct record record;
@@ -165,27 +166,29 @@ static bool is_due(struct action *action)
         strcmp(record.primary, action->self) != 0)
         return false;
     if (record.site.role != SITE_DEPOSED)
-        return record.site.role == SITE_TAKING;
+        return record.site.role == SITE_TAKING ||
+               (moves && record.site.role == SITE_CLOSING);
     load(action, false, &own);
     return own.role != SITE_DEPOSED;
 }
 
 /* Does now what the next monitor would do. */
-static void hasten(struct action *apart)
+static void hasten(struct action *apart, bool moves)
 {
     struct ocf *ocf = apart->ocf;
     struct program_seen program;
     struct action action;
 
-    if (!is_due(apart) ||
+    if (!is_due(apart, moves) ||
         !turn_take(ocf, TURN_AWAITED, ocf_now_ms() + ANSWER_MS) ||
-        !is_due(apart))
+        !is_due(apart, moves))
         return;
     program_look(ocf, &program);
     if (program.state != PROGRAM_RUNS || !program.promoted)
         return;
     contact_begin(&action, ocf);
     action.database.purpose = DATABASE_TO_TEND;
+    action.failover.unhurried = moves;
     action_limit_progress(&action, PROGRESS_MS);
     role_publish(&action, failover_monitor_primary(&action.failover), true);
     action_end(&action);
@@ -200,7 +203,8 @@ void contact_tend(struct action *action)
         action->store.ctl == NULL)
         return;
     load_key(action, SITE_OTHER_KEY, &other);
-    if (other.role != SITE_STANDBY || event_now_ms() - other.at_ms >= LATELY_MS)
+    if (action->failover.move_is_due || other.role != SITE_STANDBY ||
+        event_now_ms() - other.at_ms >= LATELY_MS)
         callback_start(run_dir_path(action->ocf, LINK_CALLBACK, path),
                        "site-call", NULL, -1);
 }
@@ -213,7 +217,7 @@ int contact_run_call(struct ocf *ocf)
     action_begin_apart(&action, ocf);
     attach(&action);
     if (failover_site_call(&action.failover))
-        hasten(&action);
+        hasten(&action, true);
     action_end(&action);
     return OCF_SUCCESS;
 }
@@ -231,7 +235,7 @@ void contact_answer(struct ocf *ocf, const char *report, struct buf *answer)
     action_begin_apart(&action, ocf);
     attach(&action);
     if (failover_site_hear(&action.failover, &other))
-        hasten(&action);
+        hasten(&action, false);
     if (failover_site_report(&action.failover, &own)) {
         if (other.pair == own.pair || own.role == SITE_NONE)
             save_key(&action, SITE_OTHER_KEY, &other);

@@ -5,6 +5,8 @@
  *   takes no writes calls within its monitor. A primary never waits for that: it calls in the
  *   background, and only if the other site has not called lately.
  *
+ *   That background process also closes the primary for a move. A shutdown can outlast a monitor's time-out.
+ *
  *   The process that answers an offer takes the turn (fast/turn.h) and opens the relay, so a move
  *   waits for no monitor. The same goes for closing a primary whose site has been replaced.
  *

@@ -200,7 +200,21 @@ static bool answers(struct ocf *ocf)
     return answered;
 }
 
-/* A step that takes long is promoting or restarting the server, unless that hangs. */
+/* A step that takes long is promoting, shutting down or restarting the server, unless that hangs. */
+static bool is_in_hand(struct ocf *ocf, struct program_seen *program)
+{
+    program_look(ocf, program);
+    if (program->state == PROGRAM_IDLE)
+        return true;
+    if (!program->answered || program->state == PROGRAM_STOPPED)
+        return false;
+    if (answers(ocf))
+        return true;
+    /* Its shutdown may have ended just now. */
+    program_look_briefly(ocf, program);
+    return program->state == PROGRAM_IDLE;
+}
+
 static int run_monitor(struct ocf *ocf)
 {
     struct program_seen program;
@@ -209,9 +223,7 @@ static int run_monitor(struct ocf *ocf)
     if (handback_intercepts(ocf))
         return handback_stand_by(ocf);
     if (!turn_await(ocf, TURN_ROUTINE)) {
-        program_look(ocf, &program);
-        if (program.state == PROGRAM_IDLE ||
-            (program.state == PROGRAM_RUNS && answers(ocf)))
+        if (is_in_hand(ocf, &program))
             return program.promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
         if (!turn_await(ocf, TURN_CHANGE))
             return program.promoted ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC;

@@ -127,6 +127,7 @@ struct failover {
     /* Since this node's start, its site has taken writes, or has recorded that it must not. So the site has
      * not been down unnoticed. */
     bool informed;
+    bool unhurried; /* no time-out of Pacemaker's limits this work */
 
     /* Results of the functions below. */
     enum health_state state;
@@ -140,6 +141,8 @@ struct failover {
     bool weakened;  /* commits wait for fewer standbys from now on */
     bool in_doubt;  /* they still wait for one that falters: look again soon */
     bool relays;    /* the record was last seen as that of a standby site */
+    bool
+        move_is_due; /* it still serves: close it in a monitor that is `unhurried` */
     /* Of a relay in HEALTH_PRIMARY. "": it follows the other site. */
     char relay_trouble[SITE_WHY_BYTES];
     struct site_lag lag;

@@ -455,6 +455,13 @@ static enum failover_result move(struct failover *failover)
                : result;
 }
 
+/* Closing may take longer than a monitor is allowed to. */
+static bool defers_move(const struct failover *failover)
+{
+    return failover->writable && failover->site != NULL &&
+           !failover->unhurried && failover->step == NULL;
+}
+
 /* FAILOVER_DONE: the role has changed. */
 static enum failover_result stay_closed(struct failover *failover,
                                         enum site_role role)
@@ -503,7 +510,11 @@ static enum failover_result advance(struct failover *failover,
     case SITE_TAKING:
         return take(failover);
     case SITE_CLOSING:
-        return move(failover);
+        if (!defers_move(failover))
+            return move(failover);
+        failover->move_is_due = true;
+        failover->state = HEALTH_PRIMARY;
+        return FAILOVER_DONE;
     case SITE_NONE:
     case SITE_ACTIVE:
         break;
