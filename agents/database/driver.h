@@ -187,6 +187,10 @@ struct driver {
      * asked for the copy. That `rebuild` may undo the diverged writes instead. May be NULL. */
     void (*allow_rewind)(void *context);
 
+    /* The next `rebuild` must leave the old data in place, because a standby still replicates from this
+     * server. NULL: a standby comes to no harm when its source gets another history. */
+    void (*hold_copy)(void *context);
+
     /* Starts sending a whole copy to the node that made the ticket. NULL: never needed. */
     int (*send_copy)(void *context, const char *node, const char *ticket);
 

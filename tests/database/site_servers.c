@@ -178,6 +178,11 @@ static int fetch(void *context, const char *name, const struct position *until)
     return 0;
 }
 
+static void hold_copy(void *context)
+{
+    ((struct site_node *)context)->holds_copy = true;
+}
+
 static int rebuild(void *context, const char *name,
                    char ticket[RECORD_TICKET_BYTES])
 {
@@ -187,8 +192,12 @@ static int rebuild(void *context, const char *name,
     if (demote(node) != 0)
         return 1;
     source = site_servers_find(node, name);
-    if (source == NULL || model_chance(2) == 0)
+    if (source == NULL || node->holds_copy || model_chance(2) == 0)
         return EINPROGRESS;
+    for (unsigned i = 0; i < NODES && source->site != node->site; i++) {
+        if (strcmp(node->site->nodes[i].source, node->name) == 0)
+            model_breaks("a relay's data are replaced under its standby");
+    }
     take(node, source, 0);
     node->oldest = 0;
     world.copies++;
@@ -239,5 +248,6 @@ const struct driver site_servers_driver = {.monitor = monitor,
                                            .follow = follow,
                                            .fetch = fetch,
                                            .rebuild = rebuild,
+                                           .hold_copy = hold_copy,
                                            .set_sync = set_sync,
                                            .promote = promote};

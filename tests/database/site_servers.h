@@ -20,9 +20,10 @@ struct site_node {
 
     /* Pacemaker and the agent */
     bool runs, promoted, offers, informed;
-    bool older;  /* its agent reads only format 1 */
-    bool busy;   /* an action runs */
-    bool killed; /* nothing that this action does has an effect any more */
+    bool older;      /* its agent reads only format 1 */
+    bool busy;       /* an action runs */
+    bool killed;     /* nothing that this action does has an effect any more */
+    bool holds_copy; /* until the action ends */
     struct health health;
 
     /* the server */

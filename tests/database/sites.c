@@ -225,7 +225,7 @@ static void run(struct site_node *node, enum job job)
     if (node->killed ? job != MONITOR : result == FAILOVER_REPLACED)
         end_server(node, false);
     node->promoted = node->promoted && job != DEMOTE;
-    node->busy = node->killed = false;
+    node->busy = node->killed = node->holds_copy = false;
 }
 
 static void ask(void *context, const struct site_report *own,

@@ -106,15 +106,43 @@ static enum failover_result begin_copy(struct failover *failover,
     return failover_write_result(rc);
 }
 
+/* A node that may still replicate from this relay; NULL: none does. None begins to while the relay is
+ * final. A node without health may only be unmonitored. */
+static const char *find_follower(struct failover *failover,
+                                 const struct fitness_view *view)
+{
+    for (size_t i = 0; i < view->record.count; i++) {
+        const struct record_node *node = &view->record.nodes[i];
+
+        if (!node->final && view->online[i] &&
+            strcmp(node->name, failover->self) != 0 &&
+            (!failover->policy.absent[i] ||
+             failover->try_port(failover->online_context, node->name) ==
+                 FAILOVER_PORT_OPEN))
+            return node->name;
+    }
+    return NULL;
+}
+
 enum failover_result failover_copy_receive(struct failover *failover,
                                            const struct decision *decision)
 {
     char ticket[RECORD_TICKET_BYTES] = "";
     enum failover_result result = begin_copy(failover, decision->node);
+    const char *follower = NULL;
+    struct fitness_view view;
     int rc;
 
     if (result != FAILOVER_DONE)
         return result;
+    if (failover->driver->hold_copy != NULL &&
+        strcmp(decision->node, SITE_NODE) == 0) {
+        if (failover_read_view(failover, &view) != 0)
+            return FAILOVER_UNKNOWN;
+        follower = find_follower(failover, &view);
+    }
+    if (follower != NULL)
+        failover->driver->hold_copy(failover->driver_context);
     rc = failover->driver->rebuild(failover->driver_context, decision->node,
                                    ticket);
     if (rc == 0)
@@ -127,7 +155,9 @@ enum failover_result failover_copy_receive(struct failover *failover,
     if (result != FAILOVER_DONE)
         return result;
     snprintf(failover->why, sizeof failover->why,
-             "%.300s: its data are being replaced by a copy", decision->why);
+             "%.300s: its data are being replaced by a copy%s%s", decision->why,
+             follower != NULL ? ", after the next monitor of " : "",
+             follower != NULL ? follower : "");
     return FAILOVER_WAITS;
 }
 

@@ -307,8 +307,13 @@ enum failover_result failover_monitor_primary(struct failover *failover)
 static bool follows(const struct record *record, const char *self,
                     const struct driver_status *status)
 {
-    const struct record_node *own = record_get(record, self);
+    const struct record_node *own = record_get(record, self),
+                             *source = record_get(record, record->primary);
 
+    /* The relay's copy waits until its standbys are isolated. */
+    if (site_is_standby(record) && record_is_final(record, source) &&
+        source->copies > 0)
+        return false;
     return own != NULL && own->member && !own->final && own->copies == 0 &&
            own->term == record->term &&
            strcmp(status->source, record->primary) == 0;

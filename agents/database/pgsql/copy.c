@@ -198,13 +198,14 @@ static bool plan_rewind(const struct backup *backup, bool begins)
 int pgsql_copy_receive(const struct database *database,
                        const struct pgsql_paths *paths, const char *source,
                        const struct driver_status *old, bool rewinds,
-                       bool remote)
+                       bool remote, bool held)
 {
     char path[PGSQL_PATHS_BYTES + sizeof DIRECTORY];
     char progress[DRIVER_TROUBLE_BYTES];
     struct backup backup = {paths, source, old, {"0", "0/0"}, remote};
     struct copy_job job = {.dir = paths->dir,
                            .wait_ms = WAIT_MS,
+                           .held = held,
                            .context = &backup,
                            .is_running = is_running,
                            .start = start,

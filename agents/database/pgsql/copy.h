@@ -38,13 +38,13 @@
 #include "agents/database/pgsql/paths.h"
 
 /* `source` is a connection string. `old` is the status of the data to replace, or NULL if
- * it is unknown. `rewinds` needs `old`. `remote`: this is a standby site.
+ * it is unknown. `rewinds` needs `old`. `remote`: this is a standby site. `held`: copy_job.h.
  * Returns as copy_job_advance; after 0 the server is
  * stopped. Start it, and call again until the file `fresh` exists (paths.h). */
 int pgsql_copy_receive(const struct database *database,
                        const struct pgsql_paths *paths, const char *source,
                        const struct driver_status *old, bool rewinds,
-                       bool remote);
+                       bool remote, bool held);
 
 /* Adds where the newest kept data are, and how to read them. */
 void pgsql_copy_describe_kept(const struct pgsql_paths *paths,

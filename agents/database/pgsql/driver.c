@@ -454,6 +454,14 @@ static void allow_rewind(void *context)
     session->may_rewind = ocf_number(session->ocf, PGSQL_REWIND) != 0;
 }
 
+/* The other site may have a timeline with the same number. A standby would stream it over its own WAL. */
+static void hold_copy(void *context)
+{
+    struct pgsql_session *session = context;
+
+    session->holds_copy = true;
+}
+
 static int take_copy(struct pgsql_session *session, const char *node)
 {
     /* Detects a dead source. primary_conninfo_opt can override these. */
@@ -478,7 +486,8 @@ static int take_copy(struct pgsql_session *session, const char *node)
     pgsql_session_conninfo(session, node, "hotwarm copy",
                            conninfo + strlen(conninfo));
     rc = pgsql_copy_receive(session->database, &session->paths, conninfo,
-                            known ? &old : NULL, rewinds, remote);
+                            known ? &old : NULL, rewinds, remote,
+                            session->holds_copy);
     return rc == 0 ? pgsql_session_restart(session) : rc;
 }
 
@@ -681,5 +690,6 @@ const struct driver pgsql_driver = {.monitor = pgsql_upkeep_and_report,
                                     .rebuild = rebuild,
                                     .take_over = take_over,
                                     .allow_rewind = allow_rewind,
+                                    .hold_copy = hold_copy,
                                     .set_sync = pgsql_sync_set,
                                     .promote = promote};

@@ -48,8 +48,8 @@ int copy_job_advance(const struct database *database,
 {
     int rc = receive(database, job);
 
-    if (rc != 0)
-        return rc;
+    if (rc != 0 || job->held)
+        return rc != 0 ? rc : EINPROGRESS;
     ocf_log(database->ocf, LOG_NOTICE,
             "the copy is complete: it replaces the data");
     copy_attempts_complete(database->ocf);

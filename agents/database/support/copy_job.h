@@ -26,6 +26,7 @@ struct copy_job {
     struct smallfile_dir dir; /* the script's */
     uint64_t
         wait_ms; /* after a start, for a small database to arrive at once */
+    bool held;   /* the new data are only received */
     void *context;
 
     bool (*is_running)(void *context);
