@@ -67,7 +67,7 @@
  *   side             site            which of two sites this is
  *   connecting       site            the agent has started a relay; until its source accepts it
  *   reached          site_lag        when the relay last had all that the other site had reported
- *   rotated          site            the newest binary log when expiry was last checked
+ *   rotated          site            the newest binary log when its limits were last checked
  *   copy.key         copy            the key of the last copy that this node sent; site.key likewise
  *   log_bin_trust_function_creators  overrides  the agent has turned it on; until a promotion or start
  *

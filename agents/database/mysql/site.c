@@ -81,8 +81,8 @@ void mysql_site_tend_relay(const struct ocf *ocf, bool turned_away,
 
 /* --- the primary --- */
 
-/* 0: not known. */
-static time_t closed_at(const struct ocf *ocf, const char *path)
+/* All zero if it cannot be read. */
+static struct stat look_at(const struct ocf *ocf, const char *path)
 {
     const struct smallfile_dir data = mysql_paths_data(ocf);
     const int fd = mysql_paths_open(&data, path, O_RDONLY);
@@ -92,37 +92,59 @@ static time_t closed_at(const struct ocf *ocf, const char *path)
         fstat(fd, &file);
         close(fd);
     }
-    return file.st_mtime;
+    return file;
 }
 
-/* At each rotation, the server deletes the expired logs, up to one that a replica is reading. Behind
- * a link that is too slow, the relay would keep ever more of them. */
-static void enforce_expiry(const struct ocf *ocf, struct mysql_conn *conn)
+/* How many of the oldest logs were beyond the server's limits at the last rotation. The log that was
+ * closed then does not count, because even a quick relay still needed it. */
+static size_t count_overdue(const struct ocf *ocf, struct mysql_conn *conn,
+                            const struct argv *files)
 {
+    const struct stat closed = look_at(ocf, files->words[files->count - 2]);
     const time_t lasts_s = (time_t)mysql_conn_count(
         conn, "SELECT ROUND(/*M!100601 @@binlog_expire_logs_seconds + 0 * */ "
               "/*M! 86400 * @@expire_logs_days */ "
               "/*!80000 @@binlog_expire_logs_seconds */ /*!80029 * "
               "@@binlog_expire_logs_auto_purge */)");
+    uint64_t bytes = (uint64_t)closed.st_size, limit = 0;
+    size_t count = files->count - 2;
+
+    /* Another name of max_binlog_total_size, which MariaDB has since 11.4. */
+    if (mysql_conn_exec(conn,
+                        "SHOW GLOBAL VARIABLES LIKE 'binlog_space_limit'"))
+        limit = mysql_conn_number(conn, "Value");
+    for (; count > 0; count--) {
+        const struct stat file = look_at(ocf, files->words[count - 1]);
+
+        bytes += (uint64_t)file.st_size;
+        if ((limit > 0 && bytes > limit) ||
+            (lasts_s > 0 && file.st_mtime > 0 &&
+             file.st_mtime + lasts_s < closed.st_mtime))
+            break;
+    }
+    return count;
+}
+
+/* At each rotation, the server deletes the logs beyond its limits, up to one that a replica is reading.
+ * Behind a link that is too slow, the relay would keep ever more of them. */
+static void enforce_limits(const struct ocf *ocf, struct mysql_conn *conn)
+{
     struct argv files = {0};
+    size_t overdue = 0;
 
-    if (lasts_s > 0 && mysql_log_files_list(conn, &files) && files.count > 2 &&
+    if (mysql_clients_count(conn, RELAY) > 0 &&
+        mysql_log_files_list(conn, &files) && files.count > 2 &&
         run_dir_note(ocf, ROTATED, "%s",
-                     basename(files.words[files.count - 1]))) {
-        const time_t oldest = closed_at(ocf, files.words[0]);
-
-        if (oldest > 0 &&
-            oldest + lasts_s < closed_at(ocf, files.words[files.count - 2]) &&
-            mysql_clients_count(conn, RELAY) > 0) {
-            ocf_log(ocf, LOG_WARNING,
-                    "disconnecting the other site, so that the expired %s can "
-                    "be deleted",
-                    files.words[0]);
-            mysql_clients_end(conn, RELAY, ocf_now_ms() + END_MS);
-            mysql_conn_exec(
-                conn, "PURGE BINARY LOGS BEFORE NOW() - INTERVAL %jd SECOND",
-                (intmax_t)lasts_s);
-        }
+                     basename(files.words[files.count - 1])))
+        overdue = count_overdue(ocf, conn, &files);
+    if (overdue > 0) {
+        ocf_log(ocf, LOG_WARNING,
+                "disconnecting the other site, because %s is beyond the limit "
+                "for the age or the size of the binary logs",
+                files.words[overdue - 1]);
+        mysql_clients_end(conn, RELAY, ocf_now_ms() + END_MS);
+        mysql_conn_exec(conn, "PURGE BINARY LOGS TO %s",
+                        mysql_conn_quote(conn, basename(files.words[overdue])));
     }
     argv_free(&files);
 }
@@ -132,5 +154,5 @@ void mysql_site_tend_primary(const struct database *database,
 {
     if (link_is_set(database->ocf) && !database->urgent &&
         ocf_meta("interval", 0) > 0)
-        enforce_expiry(database->ocf, conn);
+        enforce_limits(database->ocf, conn);
 }

@@ -9,7 +9,7 @@
  *   The GTID domain is that of the history, and terms have different names.
  *
  * INVARIANTS (tests/ocf/run-mysql-sites)
- *   The other site does not keep binary logs from expiring.
+ *   The other site does not keep binary logs beyond the server's limits for their age and size.
  *
  * NOT HERE
  *   Its account: account.h. Its lag: site_lag.h. Writes that only this site has: kept_writes.h.
