@@ -275,8 +275,8 @@ static int steer(const struct mysql_session *session, const char *source,
            mysql_paths_write(ocf, MYSQL_IN_DATA, RATE, now) != 0;
 }
 
-/* The other site cannot read the record. It is asked until its offer has arrived. The end of a backup blocks
- * commits for as long as the link takes, so a standby there is tried first. */
+/* The other site cannot read the record. It is asked until its offer has arrived. A standby there is
+ * tried first, to spare the primary. */
 static void pass_ticket(const struct database *database,
                         const struct smallfile_dir *dir,
                         char ticket[RECORD_TICKET_BYTES])
@@ -435,8 +435,8 @@ int mysql_copy_send(const struct database *database, struct mysql_conn *conn,
                     const char *node, const char *ticket)
 {
     const struct ocf *ocf = database->ocf;
-    const char *key_name =
-        strcmp(node, SITE_NODE) == 0 ? "site.key" : "copy.key";
+    const bool far = strcmp(node, SITE_NODE) == 0;
+    const char *key_name = far ? "site.key" : "copy.key";
     const char *key = strchr(ticket, ':');
     char port[16], state[POSITION_TEXT_BYTES], login[MYSQL_PATH_BYTES],
         key_file[MYSQL_PATH_BYTES];
@@ -450,13 +450,12 @@ int mysql_copy_send(const struct database *database, struct mysql_conn *conn,
     snprintf(state, sizeof state, "%s", mysql_conn_text(conn, "s"));
     mysql_paths_file(ocf, MYSQL_IN_RUN, MYSQL_LOGIN_OPTIONS, login);
     mysql_paths_file(ocf, MYSQL_IN_RUN, key_name, key_file);
-    return run_script(ocf, "send",
-                      ARGUMENTS(ocf_text(ocf, MYSQL_SOCKET),
-                                strcmp(node, SITE_NODE) == 0
-                                    ? LINK_TO_COPY
-                                    : database_address(database, node),
-                                port, key_file, state, login,
-                                ocf_text(ocf, MYSQL_CONFIG),
-                                mysql_paths_datadir(ocf),
-                                primary_runs(conn) ? "1" : "0")) != OCF_SUCCESS;
+    return run_script(
+               ocf, "send",
+               ARGUMENTS(ocf_text(ocf, MYSQL_SOCKET),
+                         far ? LINK_TO_COPY : database_address(database, node),
+                         port, key_file, state, login,
+                         ocf_text(ocf, MYSQL_CONFIG), mysql_paths_datadir(ocf),
+                         primary_runs(conn) ? "1" : "0", far ? "far" : NULL)) !=
+           OCF_SUCCESS;
 }

@@ -10,7 +10,8 @@
  *      receive: 0                 the server is stopped, and the copy replaces its data
  *      continue                   the restarted server gets the donor's GTID state
  *
- *   Between two sites, the ticket and the data pass through the link (site/link.h).
+ *   Between two sites, the ticket and the data pass through the link (site/link.h). The donor
+ *   spools what the backup writes under its locks, so that no commit waits for that link.
  *
  *   Before the data, the donor sends their size (disk_space.h) and identity (backup.h). With
  *   `copy_command`, it sends only those, and the command supplies the data.

@@ -2,6 +2,7 @@
  *
  *   hotwarm-copy receive PORT PORT-FILE NOTE-FILE COMMAND... <KEY-FILE
  *   hotwarm-copy send ADDRESS PORT NOTE COMMAND... <KEY-FILE
+ *   hotwarm-copy spool DIRECTORY HURRY-FILE
  *
  * The receiver listens on PORT, writes that number to PORT-FILE, and accepts the first
  * connection that starts with the key and a note. It writes the note to NOTE-FILE, and the rest
@@ -20,6 +21,9 @@
  * a second; 0 means no limit.
  *
  * The transfer fails if the other node dies or is silent for too long.
+ *
+ * `spool` passes its input on. Once HURRY-FILE exists, the input no longer waits for the output: the
+ * backlog goes into a nameless file in DIRECTORY. It fails if that takes more space than is left free.
  */
 #include <err.h>
 #include <errno.h>
@@ -36,7 +40,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/statvfs.h>
 #include <sys/wait.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "lib/now.h"
@@ -431,16 +437,131 @@ static int send_to(char **argv)
     return run(&peer, STDOUT_FILENO, argv + 3);
 }
 
+/* --- spooling --- */
+
+struct spool {
+    const char *directory;
+    int fd; /* -1: not needed so far */
+    off_t stored, loaded;
+    bool ended; /* the input */
+    size_t len, sent;
+    char chunk[CHUNK_BYTES]; /* precedes what is not loaded yet */
+};
+
+/* The stream may be in the middle of a file, so it cannot take the reason to the other node. */
+static _Noreturn void give_up(const struct spool *spool, const char *why)
+{
+    openlog("hotwarm-copy", LOG_PERROR, LOG_DAEMON);
+    syslog(LOG_WARNING, "cannot spool the end of the copy in %s: %s",
+           spool->directory, why);
+    exit(1);
+}
+
+static size_t take_input(struct spool *spool, char chunk[CHUNK_BYTES])
+{
+    const ssize_t len = read(STDIN_FILENO, chunk, CHUNK_BYTES);
+
+    if (len < 0)
+        err(1, "cannot read");
+    spool->ended = len == 0;
+    return (size_t)len;
+}
+
+static void store(struct spool *spool)
+{
+    static char chunk[CHUNK_BYTES];
+    const size_t len = take_input(spool, chunk);
+    char path[4096];
+
+    if (spool->fd < 0) {
+        snprintf(path, sizeof path, "%s/.hotwarm-spool-XXXXXX",
+                 spool->directory);
+        spool->fd = mkstemp(path);
+        if (spool->fd < 0 || unlink(path) != 0)
+            give_up(spool, strerror(errno));
+    }
+    if (!put(&(struct connection){.fd = spool->fd}, chunk, len))
+        give_up(spool, strerror(errno));
+    spool->stored += (off_t)len;
+}
+
+static void load(struct spool *spool)
+{
+    const ssize_t len =
+        pread(spool->fd, spool->chunk, CHUNK_BYTES, spool->loaded);
+
+    if (len <= 0)
+        give_up(spool, strerror(errno));
+    spool->len = (size_t)len;
+    spool->loaded += len;
+}
+
+static void pass_on(struct spool *spool)
+{
+    const ssize_t len = write(STDOUT_FILENO, spool->chunk + spool->sent,
+                              spool->len - spool->sent);
+
+    if (len < 0 && errno != EAGAIN)
+        err(1, "cannot write");
+    spool->sent += len > 0 ? (size_t)len : 0;
+    if (spool->sent < spool->len)
+        return;
+    spool->len = spool->sent = 0;
+    if (spool->loaded < spool->stored)
+        load(spool);
+}
+
+/* Also while the file only waits for the output, because the database grows meanwhile. */
+static void check_space(const struct spool *spool)
+{
+    struct statvfs disk;
+
+    if (spool->fd >= 0 && fstatvfs(spool->fd, &disk) == 0 &&
+        (uint64_t)disk.f_bavail * disk.f_frsize < (uint64_t)spool->stored)
+        give_up(spool, "it needs more than half of the free space");
+}
+
+static int spool_input(const char *directory, const char *hurry_file)
+{
+    static struct spool spool;
+    bool hurries = false;
+
+    spool.directory = directory;
+    spool.fd = -1;
+    if (fcntl(STDOUT_FILENO, F_SETFL, O_NONBLOCK) != 0)
+        err(1, "cannot write");
+    while (!spool.ended || spool.len > 0) {
+        const bool reads = !spool.ended && (hurries || spool.len == 0);
+        struct pollfd polls[] = {
+            {.fd = spool.len > 0 ? STDOUT_FILENO : -1, .events = POLLOUT},
+            {.fd = reads ? STDIN_FILENO : -1, .events = POLLIN}};
+
+        poll(polls, 2, PAUSE_MS);
+        if (polls[0].revents != 0)
+            pass_on(&spool);
+        if (polls[1].revents != 0 && spool.len > 0)
+            store(&spool);
+        else if (polls[1].revents != 0)
+            spool.len = take_input(&spool, spool.chunk);
+        check_space(&spool);
+        hurries = hurries || access(hurry_file, F_OK) == 0;
+    }
+    return 0;
+}
+
 int main(int argc, char **argv)
 {
     static const char help[] =
         "usage: hotwarm-copy receive PORT PORT-FILE NOTE-FILE COMMAND... "
         "<KEY-FILE\n"
-        "       hotwarm-copy send ADDRESS PORT NOTE COMMAND... <KEY-FILE\n";
+        "       hotwarm-copy send ADDRESS PORT NOTE COMMAND... <KEY-FILE\n"
+        "       hotwarm-copy spool DIRECTORY HURRY-FILE\n";
 
     if (usage_told(argc, argv, "hotwarm-copy", version_text, help))
         return 0;
     signal(SIGPIPE, SIG_IGN);
+    if (argc == 4 && strcmp(argv[1], "spool") == 0)
+        return spool_input(argv[2], argv[3]);
     if (argc >= 6 && scanf("%127s", key) == 1) {
         if (strcmp(argv[1], "receive") == 0)
             return receive(argv + 2);
