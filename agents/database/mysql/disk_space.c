@@ -132,7 +132,8 @@ static const char *find_obstacle(const struct ocf *ocf, struct mysql_conn *conn,
          mysql_backup_is_unused(ocf, conn)) &&
         mysql_paths_has(ocf, MYSQL_IN_DATA, ".hotwarm-kept"))
         return "first move .hotwarm-kept away, or delete it";
-    if (!find_own_writes(conn, &needs->donor, keep))
+    if (mysql_paths_has(ocf, MYSQL_IN_DATA, MYSQL_UNIQUE) ||
+        !find_own_writes(conn, &needs->donor, keep))
         return "the old data may exist nowhere else: move them away";
     return NULL;
 }

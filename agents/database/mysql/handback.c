@@ -365,7 +365,7 @@ const struct handback_driver mysql_handback = {
     .files = "@(hotwarm.@(fresh|unlogged|replica|host.*|following|closed|"
              "filtered|myisam|emptied|index|prepared|purged|executed|layout|"
              "options|statements|command|disposable|keep-both|rate|note|copied|"
-             "unused|restored|refused|*.new)|" MYSQL_COPY_DIRECTORY ")",
+             "unique|unused|restored|refused|*.new)|" MYSQL_COPY_DIRECTORY ")",
     .locate = locate,
     .check = check,
     .prepare = prepare,

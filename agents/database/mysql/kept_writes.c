@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <syslog.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "agents/database/mysql/account.h"
@@ -26,6 +27,7 @@ enum {
 /* With more, the details would cut the command off. */
 enum { COMMAND_BYTES = 320 };
 
+/* In the note: only the replaced data have them. */
 #define EXPIRED "expired"
 
 static const char NOTE[] = "hotwarm-kept-note";
@@ -165,7 +167,30 @@ static int directory_length(const char *data, const char *file)
                : (int)(basename(file) - file) - 1;
 }
 
+/* Only a server can read encrypted logs. A failure counts as that. */
+static bool logs_suffice(struct mysql_conn *conn, const struct writes *writes)
+{
+    return begins_before(conn, writes) &&
+           mysql_conn_exec(conn, "SHOW GLOBAL VARIABLES WHERE Variable_name IN "
+                                 "('encrypt_binlog', 'binlog_encryption')") &&
+           strcmp(mysql_conn_text(conn, "Value"), "ON") != 0;
+}
+
 /* Returns as link_files, and adds the rest of the note. */
+static int keep_data(const struct smallfile_dir *data, struct buf *note)
+{
+    const time_t now = time(NULL);
+    char name[64];
+    struct tm utc;
+
+    strftime(name, sizeof name, "/hotwarm-kept-%Y%m%dT%H%M%SZ",
+             gmtime_r(&now, &utc));
+    buf_printf(note, "'" EXPIRED "' %s/" MYSQL_COPY_KEPT "%s", data->path,
+               name);
+    return smallfile_write(data, MYSQL_UNIQUE, name);
+}
+
+/* The same. */
 static int keep_logs(const struct mysql_session *session,
                      const struct writes *writes, struct buf *note)
 {
@@ -178,9 +203,7 @@ static int keep_logs(const struct mysql_session *session,
         prefix, sizeof prefix, "%.*s/hotwarm-kept-%08" PRIx32 "-",
         directory_length(data.path, first), first,
         (uint32_t)mysql_position_hash(MYSQL_POSITION_HASH, text, strlen(text)));
-    if (!begins_before(session->conn, writes))
-        buf_printf(note, "'" EXPIRED "' %s/" MYSQL_COPY_KEPT, data.path);
-    else if (writes->gtids == NULL)
+    if (writes->gtids == NULL)
         buf_printf(note, "'%zu' %s%s", find_offset(&data, writes), prefix,
                    basename(first));
     else
@@ -206,7 +229,9 @@ static int keep(const struct mysql_session *session, struct writes *writes)
     while (writes->first > 0 && !begins_before(session->conn, writes))
         writes->first--;
     buf_printf(&note, "%" PRIu64 " ", writes->count);
-    error = keep_logs(session, writes, &note);
+    error = logs_suffice(session->conn, writes)
+                ? keep_logs(session, writes, &note)
+                : keep_data(&data, &note);
     if (error == 0)
         error = smallfile_write(&data, NOTE, buf_text(&note));
     if (error == 0)

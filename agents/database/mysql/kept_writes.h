@@ -4,8 +4,10 @@
  *   The next copy deletes the data that this one replaces. So the binary logs with those
  *   transactions get second names, hotwarm-kept-ID-FILE, which only the administrator removes.
  *   DATADIR/hotwarm-kept-note has a line on the newest ones: their number, their offset in the first
- *   file (MariaDB) or their GTIDs (MySQL; "-": too long), and that file. If the logs no longer have
- *   them all, it names the replaced data instead.
+ *   file (MariaDB) or their GTIDs (MySQL; "-": too long), and that file.
+ *
+ *   If the logs no longer have them all, or are encrypted, the replaced data stay for good instead, in
+ *   .hotwarm-kept/hotwarm-kept-TIME, and the note names that.
  *
  * INVARIANTS (tests/ocf/run-mysql-sites)
  *   The copy does not begin before these names are on the disk.

@@ -32,6 +32,7 @@
  *   command          copy            copy_command, which supplies the data; until `receive`
  *   disposable       copy            the data are a mere backup, and are not kept; until `receive`
  *   keep-both        copy            they are kept besides those kept before; until `receive`
+ *   unique           kept_writes     only they have some writes, and are kept under this name; always
  *   rate             copy            a copy's bytes per second; always
  *   note             `swap`          the donor's gtid_binlog_state; until mysql_copy_continue
  *   copied           copy            that has succeeded; until mysql_copy_claim
@@ -43,7 +44,7 @@
  *   In the data directory, or in another one with files of the server:
  *   .hotwarm-copy    `receive`, ...  new data, and the script's own files; until `swap`, `tidy`
  *   .hotwarm-new     `swap`          new files for that directory; during `swap`
- *   .hotwarm-kept    `swap`          the replaced data; until the next copy
+ *   .hotwarm-kept    `swap`          the replaced data; until the next copy, or for good (kept_writes.h)
  *   .hotwarm-spool-* `send`          the end of a copy to the other site; unlinked at once
  *   hotwarm-kept-*   `vacate`        binary logs with writes that the donor lacked; always
  *                    kept_writes     the same at a standby site, and a note on them; always
@@ -89,6 +90,7 @@ enum { MYSQL_PATH_BYTES = 512 };
 
 #define MYSQL_JOINED "hotwarm.joined"
 #define MYSQL_UNLOGGED "hotwarm.unlogged"
+#define MYSQL_UNIQUE "hotwarm.unique"
 #define MYSQL_COPY_NOTE "hotwarm.note"
 #define MYSQL_REFUSAL "refusal"
 
