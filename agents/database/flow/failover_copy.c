@@ -107,15 +107,14 @@ static enum failover_result begin_copy(struct failover *failover,
 }
 
 /* A node that may still replicate from this relay; NULL: none does. None begins to while the relay is
- * final. A node without health may only be unmonitored. */
+ * final. A node without health may only be unmonitored, and an offline one may only lack its replica. */
 static const char *find_follower(struct failover *failover,
                                  const struct fitness_view *view)
 {
     for (size_t i = 0; i < view->record.count; i++) {
         const struct record_node *node = &view->record.nodes[i];
 
-        if (!node->final && view->online[i] &&
-            strcmp(node->name, failover->self) != 0 &&
+        if (!node->final && strcmp(node->name, failover->self) != 0 &&
             (!failover->policy.absent[i] ||
              failover->try_port(failover->online_context, node->name) ==
                  FAILOVER_PORT_OPEN))
