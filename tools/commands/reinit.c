@@ -87,7 +87,8 @@ const struct command command_reinit = {
     .details = "Use it for a standby that is damaged, or whose data the agent "
                "calls foreign and leaves untouched. Writes that only NODE has "
                "are lost. The command refuses the primary, and the only node "
-               "that has the database.\n\n" RECORD_CHANGE_HELP,
+               "that has the database. At a standby site, it accepts a relay "
+               "that has no standby.\n\n" RECORD_CHANGE_HELP,
     .options = record_change_options,
     .option_count = RECORD_CHANGE_OPTIONS,
     .run = reinit_run,

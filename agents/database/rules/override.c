@@ -83,9 +83,9 @@ enum override_result override_reinit(struct record *record, const char *node)
 
     if (own == NULL)
         return OVERRIDE_UNREPORTED;
-    /* A relay takes no writes, and may be its site's only node. */
+    /* A relay takes no writes. But during its copy, no other node of its site receives any. */
     if (may_serve(record) && strcmp(record->primary, node) == 0 &&
-        record->site.role != SITE_STANDBY)
+        (record->site.role != SITE_STANDBY || has_source(record, own)))
         return OVERRIDE_SERVING;
     if (!site_is_standby(record) && !has_source(record, own))
         return OVERRIDE_NO_SOURCE;

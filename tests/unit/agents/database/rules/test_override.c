@@ -132,10 +132,14 @@ static void test_reinit_makes_that_node_alone_take_a_copy(void **state)
     assert_int_equal(decision.verdict, VERDICT_REBUILD);
 }
 
-static void test_reinit_copies_a_relay_unless_it_takes_over(void **state)
+static void test_reinit_copies_only_a_relay_that_is_alone(void **state)
 {
     (void)state;
     given(SERVING);
+    record.site.role = SITE_STANDBY;
+    assert_int_equal(override_reinit(&record, record.primary),
+                     OVERRIDE_SERVING);
+    record_find(&record, "b")->member = false;
     record.site.role = SITE_TAKING;
     assert_int_equal(override_reinit(&record, record.primary),
                      OVERRIDE_SERVING);
@@ -156,7 +160,7 @@ int main(void)
         cmocka_unit_test(test_adoption_opens_a_new_database_without_all_nodes),
         cmocka_unit_test(test_a_refused_reinit_changes_nothing),
         cmocka_unit_test(test_reinit_makes_that_node_alone_take_a_copy),
-        cmocka_unit_test(test_reinit_copies_a_relay_unless_it_takes_over),
+        cmocka_unit_test(test_reinit_copies_only_a_relay_that_is_alone),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
