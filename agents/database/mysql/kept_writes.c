@@ -219,6 +219,7 @@ static int keep(const struct mysql_session *session, struct writes *writes)
 {
     const struct smallfile_dir data = mysql_paths_data(session->ocf);
     struct buf note = {0};
+    bool in_logs;
     int error;
 
     if (!mysql_log_files_list(session->conn, &writes->files))
@@ -229,11 +230,13 @@ static int keep(const struct mysql_session *session, struct writes *writes)
     while (writes->first > 0 && !begins_before(session->conn, writes))
         writes->first--;
     buf_printf(&note, "%" PRIu64 " ", writes->count);
-    error = logs_suffice(session->conn, writes)
-                ? keep_logs(session, writes, &note)
-                : keep_data(&data, &note);
+    in_logs = logs_suffice(session->conn, writes);
+    error =
+        in_logs ? keep_logs(session, writes, &note) : keep_data(&data, &note);
     if (error == 0)
         error = smallfile_write(&data, NOTE, buf_text(&note));
+    if (error == 0 && in_logs)
+        smallfile_remove(&data, MYSQL_UNIQUE);
     if (error == 0)
         ocf_log(session->ocf, LOG_NOTICE,
                 "%" PRIu64
@@ -251,12 +254,15 @@ static int keep(const struct mysql_session *session, struct writes *writes)
 int mysql_kept_writes_save(const struct mysql_session *session,
                            const char *donor)
 {
+    const struct smallfile_dir data = mysql_paths_data(session->ocf);
     struct writes writes = {.count = 0};
     struct record record;
 
-    if (!link_is_set(session->ocf) ||
-        (mysql_group_read(session->database, &record) &&
-         !site_is_standby(&record)))
+    /* After an earlier attempt, the site may have been promoted, with or without those writes. */
+    if (!mysql_paths_has(session->ocf, MYSQL_IN_DATA, MYSQL_UNIQUE) &&
+        (!link_is_set(session->ocf) ||
+         (mysql_group_read(session->database, &record) &&
+          !site_is_standby(&record))))
         return 0;
     if (!mysql_dialect_state(session->conn) ||
         !mysql_dialect_position(session->conn, &writes.own))
@@ -267,7 +273,10 @@ int mysql_kept_writes_save(const struct mysql_session *session,
         return database_trouble(session->database,
                                 "cannot log in at %s, to compare the data",
                                 donor);
-    return writes.count > 0 ? keep(session, &writes) : 0;
+    if (writes.count > 0)
+        return keep(session, &writes);
+    smallfile_remove(&data, MYSQL_UNIQUE);
+    return 0;
 }
 
 /* --- telling the administrator --- */
