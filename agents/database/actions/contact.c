@@ -62,6 +62,9 @@ static void save(void *context, const struct site_report *own)
 
     load(action, false, &old);
     renewed.lasts_ms = site_report_lasts_ms((uint64_t)ocf_meta("interval", 0));
+    /* Only a monitor knows its interval. */
+    if (renewed.lasts_ms < old.lasts_ms && ocf_meta("interval", 0) == 0)
+        renewed.lasts_ms = old.lasts_ms;
     if (old.role != own->role)
         ocf_log(action->ocf, LOG_NOTICE, "this site's role is now: %s",
                 record_role_name(own->role));
