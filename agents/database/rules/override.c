@@ -76,6 +76,15 @@ static bool has_source(const struct record *record,
     return false;
 }
 
+static bool has_standby(const struct record *record)
+{
+    for (size_t i = 0; i < record->count; i++) {
+        if (record->nodes[i].member && !record->nodes[i].final)
+            return true;
+    }
+    return false;
+}
+
 enum override_result override_reinit(struct record *record, const char *node)
 {
     struct record_node *own = record_find(record, node);
@@ -85,7 +94,7 @@ enum override_result override_reinit(struct record *record, const char *node)
         return OVERRIDE_UNREPORTED;
     /* A relay takes no writes. But during its copy, no other node of its site receives any. */
     if (may_serve(record) && strcmp(record->primary, node) == 0 &&
-        (record->site.role != SITE_STANDBY || has_source(record, own)))
+        (record->site.role != SITE_STANDBY || has_standby(record)))
         return OVERRIDE_SERVING;
     if (!site_is_standby(record) && !has_source(record, own))
         return OVERRIDE_NO_SOURCE;

@@ -139,7 +139,7 @@ static void test_reinit_copies_only_a_relay_that_is_alone(void **state)
     record.site.role = SITE_STANDBY;
     assert_int_equal(override_reinit(&record, record.primary),
                      OVERRIDE_SERVING);
-    record_find(&record, "b")->member = false;
+    record_find(&record, "b")->final = true;
     record.site.role = SITE_TAKING;
     assert_int_equal(override_reinit(&record, record.primary),
                      OVERRIDE_SERVING);
