@@ -203,6 +203,8 @@ static bool answers(struct ocf *ocf)
 /* A step that takes long is promoting, shutting down or restarting the server, unless that hangs. */
 static bool is_in_hand(struct ocf *ocf, struct program_seen *program)
 {
+    struct program_seen later;
+
     program_look(ocf, program);
     if (program->state == PROGRAM_IDLE)
         return true;
@@ -211,8 +213,8 @@ static bool is_in_hand(struct ocf *ocf, struct program_seen *program)
     if (answers(ocf))
         return true;
     /* Its shutdown may have ended just now. */
-    program_look_briefly(ocf, program);
-    return program->state == PROGRAM_IDLE;
+    program_look_briefly(ocf, &later);
+    return later.state == PROGRAM_IDLE;
 }
 
 static int run_monitor(struct ocf *ocf)
