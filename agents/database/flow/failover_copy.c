@@ -155,7 +155,9 @@ enum failover_result failover_copy_receive(struct failover *failover,
         return result;
     snprintf(failover->why, sizeof failover->why,
              "%.300s: its data are being replaced by a copy%s%s", decision->why,
-             follower != NULL ? ", after the next monitor of " : "",
+             follower != NULL
+                 ? ", which waits for a monitor or a stop of the server on "
+                 : "",
              follower != NULL ? follower : "");
     return FAILOVER_WAITS;
 }
