@@ -479,6 +479,10 @@ static int take_copy(struct pgsql_session *session, const char *node)
     int rc;
 
     session->may_rewind = false;
+    /* A rewind needs its position, and without a source it stays unready, as with damaged WAL. */
+    if (session->unready &&
+        pgsql_paths_has(&session->paths, PGSQL_FILE("rewinds")))
+        pgsql_copy_drop(&session->paths);
     /* pg_rewind needs a primary. */
     if (remote &&
         (rewinds || pgsql_paths_has(&session->paths, PGSQL_FILE("rewinds"))))
