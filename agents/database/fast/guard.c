@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "agents/common/library.h"
@@ -39,7 +40,9 @@ enum {
     /* Grants by transaction before a ring is created. They replace both timers, and keep that
      * work out of a takeover. */
     GRANTS_BEFORE_RING = 4,
-    GRANTS_AFTER_FAILURE = 100
+    /* From the creation of a ring that fails to that of the next one. A busy kernel delays a packet
+     * now and then, so a ring that has lasted this long is replaced without further delay. */
+    GRANTS_BEFORE_RETRY = 100
 };
 
 /* Runs and frees the commands, as one transaction. */
@@ -248,7 +251,7 @@ static bool grant_timer(struct guard *guard)
 static void do_without_ring(struct guard *guard, const char *why)
 {
     snprintf(guard->why_no_ring, sizeof guard->why_no_ring, "%s", why);
-    guard->until_ring = GRANTS_AFTER_FAILURE;
+    guard->until_ring = MAX(guard->until_retry, GRANTS_BEFORE_RING);
     guard->why[0] = '\0';
 }
 
@@ -256,6 +259,7 @@ static void create_ring(struct guard *guard)
 {
     struct buf commands = {0};
 
+    guard->until_retry = GRANTS_BEFORE_RETRY;
     if (!guard_ring_create(&guard->ring, guard->ms, &commands))
         do_without_ring(guard, "no UDP and packet sockets on lo");
     else if (!run(guard, &commands))
@@ -321,6 +325,8 @@ bool guard_open(struct guard *guard, const char *scope)
     if (guard->until_ring == 0) {
         if (!guard_ring_grant(&guard->ring))
             do_without_ring(guard, LOST);
+        else if (guard->until_retry > 0)
+            guard->until_retry--;
         return set_scope(guard, scope);
     }
     if (!grant_timer(guard) || !set_scope(guard, scope))

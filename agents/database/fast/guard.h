@@ -45,8 +45,9 @@ struct guard {
     bool enforced; /* the tables have their rules */
     bool exists;
     unsigned timer;
-    uint64_t ms;         /* of the last guard_arm */
-    unsigned until_ring; /* grants by transaction; 0: the ring is in use */
+    uint64_t ms;          /* of the last guard_arm */
+    unsigned until_ring;  /* grants by transaction; 0: the ring is in use */
+    unsigned until_retry; /* grants after which a failed ring may be replaced */
     struct guard_ring ring;
     char scope[GUARD_SCOPE_BYTES];     /* of the rules */
     char why[GUARD_WHY_BYTES];         /* the last call has failed */

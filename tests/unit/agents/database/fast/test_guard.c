@@ -207,7 +207,8 @@ static bool saw_transaction(void)
     return seen;
 }
 
-static void reach_ring(uint64_t ms)
+/* Returns the number of renewals. */
+static int reach_ring(uint64_t ms)
 {
     int tries = 0;
 
@@ -215,6 +216,7 @@ static void reach_ring(uint64_t ms)
         assert_true(tries++ < TRIES);
         renew(ms);
     } while (saw_transaction());
+    return tries;
 }
 
 /* More renewals in a row than the ring has slots, and for longer than any other timer runs. */
@@ -292,15 +294,32 @@ static void a_shorter_lease_ends_the_ring(void **state)
     await_closed();
 }
 
-static void transactions_replace_lost_packets(void **state)
+static void lose_packet(void)
 {
-    (void)state;
-    reach_ring(LONG_MS);
     assert_true(set_loopback(IFF_UP | IFF_NOARP));
     renew(LONG_MS);
     assert_true(saw_transaction());
     assert_true(set_loopback(IFF_UP));
     assert_true(is_open());
+}
+
+static void transactions_replace_lost_packets(void **state)
+{
+    (void)state;
+    reach_ring(LONG_MS);
+    lose_packet();
+    assert_true(reach_ring(LONG_MS) > 90);
+}
+
+static void an_old_ring_is_replaced_at_once(void **state)
+{
+    (void)state;
+    reach_ring(LONG_MS + 1);
+    reach_ring(LONG_MS);
+    assert_in_range(guard.until_retry, 90, 99);
+    guard.until_retry = 0;
+    lose_packet();
+    assert_in_range(guard.until_ring, 2, 4);
     reach_ring(LONG_MS);
 }
 
@@ -422,6 +441,7 @@ int main(void)
         cmocka_unit_test(a_closed_ring_needs_a_new_lease),
         cmocka_unit_test(a_shorter_lease_ends_the_ring),
         cmocka_unit_test(transactions_replace_lost_packets),
+        cmocka_unit_test(an_old_ring_is_replaced_at_once),
         cmocka_unit_test(flushed_rules_return),
         cmocka_unit_test(late_packets_do_not_reach_the_next_ring),
         cmocka_unit_test(logins_are_refused_only_while_the_process_lives),
