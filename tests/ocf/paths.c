@@ -57,7 +57,7 @@ bool paths_has_selinux(void)
 /* The units of the machine that runs the tests stay as they are. */
 bool paths_has_systemd(void)
 {
-    return false;
+    return getenv("TEST_UNIT") != NULL;
 }
 
 /* hotwarm-mariadb-copy is named by TEST_MARIADB_COPY. */

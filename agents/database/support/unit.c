@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <syslog.h>
 #include <time.h>
@@ -12,6 +13,7 @@
 #include "agents/common/launch.h"
 #include "agents/common/paths.h"
 #include "agents/database/driver.h"
+#include "agents/database/support/budget.h"
 #include "agents/database/support/run_dir.h"
 
 enum { ASK_MS = 5000, RECHECK_S = 300 };
@@ -38,12 +40,15 @@ static bool find(const struct ocf *ocf, struct unit *unit)
     return unit->names[0] != '\0';
 }
 
+/* systemd answers slowly while the machine boots, and the limits last as long as the server. */
 static void inherit(const struct ocf *ocf, const struct unit *unit)
 {
+    uint64_t until_ms =
+        MAX(ocf_now_ms() + ASK_MS, budget_action_ms(ocf, BUDGET_QUICK));
     struct launch launch;
 
     if (launch_start(&launch, HELPER("inherit", unit->names)) != 0 ||
-        !launch_finish(&launch, ocf_now_ms() + ASK_MS) || launch.status != 0)
+        !launch_finish(&launch, until_ms) || launch.status != 0)
         ocf_log(ocf, LOG_WARNING,
                 "the server starts without some limits of its unit: %s",
                 launch.len > 0 ? launch.line : "hotwarm-unit gave no answer");
