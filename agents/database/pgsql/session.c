@@ -321,6 +321,10 @@ bool pgsql_session_reload(struct pgsql_session *session)
 
 /* --- other nodes --- */
 
+/* A login trigger's commit would wait for the standby that is trying to connect. The server would
+ * compile pg_rewind's query for the files, which is slow, and fails if LLVM does not fit. */
+#define COPY_OPTIONS "-csynchronous_commit=local -cjit=off"
+
 /* Appends primary_conninfo_opt. Its host=%n overrides the earlier host, and is the name that
  * the certificate must have. hostaddr keeps the connection on the node's address. */
 void pgsql_session_append_options(const struct pgsql_session *session,
@@ -338,10 +342,9 @@ void pgsql_session_append_options(const struct pgsql_session *session,
 
     /* The link encrypts. Its replies may queue behind much WAL. */
     if (pgsql_site_is_node(node))
-        snprintf(
-            text + len, room,
-            "sslmode=disable gssencmode=disable "
-            "options='-cwal_sender_timeout=60s -csynchronous_commit=local'");
+        snprintf(text + len, room,
+                 "sslmode=disable gssencmode=disable "
+                 "options='-cwal_sender_timeout=60s " COPY_OPTIONS "'");
     else if (host == NULL)
         snprintf(text + len, room, "%s", options);
     else
@@ -367,10 +370,10 @@ void pgsql_session_conninfo(const struct pgsql_session *session,
 {
     char name[PGSQL_SESSION_NAME_MAX + 32] = "";
     bool streams = strcmp(as, session->database->self) == 0;
-    /* A login trigger's commit would wait for the standby that is trying to connect. Only a
-     * standby gets the short timeout: a copy may stall for longer, and a shutdown ends its senders. */
+    /* Only a standby gets the short timeout: a copy may stall for longer, and a shutdown ends
+     * its senders. */
     const char *options =
-        streams ? "-cwal_sender_timeout=5s" : "-csynchronous_commit=local";
+        streams ? "-cwal_sender_timeout=5s" : "'" COPY_OPTIONS "'";
 
     if (streams && pgsql_site_is_node(node))
         as = PGSQL_SITE_NAME;
