@@ -1,7 +1,9 @@
 #include "agents/database/site/link.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -174,4 +176,25 @@ int link_ask_follower(const struct ocf *ocf, const char *question, char *answer,
                       size_t size, uint64_t until_ms, char why[LINK_WHY_BYTES])
 {
     return ask(ocf, LINK_FOLLOWER, question, answer, size, until_ms, why);
+}
+
+static uint64_t ask_gateway(const struct ocf *ocf, uint64_t tenure,
+                            uint64_t until_ms)
+{
+    char question[LINK_TENURE_BYTES], answer[LINK_TENURE_BYTES],
+        why[LINK_WHY_BYTES];
+
+    snprintf(question, sizeof question, "%" PRIu64, tenure);
+    ask(ocf, LINK_ADMIT, question, answer, sizeof answer, until_ms, why);
+    return strtoull(answer, NULL, 10);
+}
+
+uint64_t link_new_tenure(const struct ocf *ocf, uint64_t until_ms)
+{
+    return ask_gateway(ocf, 0, until_ms);
+}
+
+void link_admit(const struct ocf *ocf, uint64_t tenure, uint64_t until_ms)
+{
+    ask_gateway(ocf, tenure, until_ms);
 }

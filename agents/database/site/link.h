@@ -59,4 +59,11 @@ int link_ask(const struct ocf *ocf, const char *question, char *answer,
 int link_ask_follower(const struct ocf *ocf, const char *question, char *answer,
                       size_t size, uint64_t until_ms, char why[LINK_WHY_BYTES]);
 
+/* The leader's tenure (link_protocol.h), if it waits for link_admit; else 0. */
+uint64_t link_new_tenure(const struct ocf *ocf, uint64_t until_ms);
+
+/* Opens LINK_TO_ADMITTED for the rest of that tenure. If it has not ended, all tunnels since
+ * link_new_tenure have led to its leader. After a failure, it still waits. */
+void link_admit(const struct ocf *ocf, uint64_t tenure, uint64_t until_ms);
+
 #endif

@@ -12,6 +12,11 @@
  *   On a node, the first two begin at a loopback address and site_port, and questions at the Unix
  *   socket LINK_SOCKET, after their service.
  *
+ *   LINK_TO_ADMITTED leads to the server too, but only during a tenure that the agent has admitted. A
+ *   tenure lasts while one node is the leader, and is heard without a break. The question LINK_ADMIT
+ *   does not leave the node. Its text is the number of a tenure to admit, or 0. The answer is the
+ *   number of the current one, if that has a leader and is not admitted; else 0.
+ *
  *   hotwarm-link sends packets to hotwarm-site: one with a descriptor for each question that
  *   arrives, LINK_LISTENS, or else the text of its error. It gets one with each new rank.
  */
@@ -23,7 +28,8 @@ enum link_service {
     LINK_COPY,
     LINK_QUESTION,
     LINK_WATCH,
-    LINK_FOLLOWER
+    LINK_FOLLOWER,
+    LINK_ADMIT
 };
 
 /* A site's leader is the node with the highest rank above the first. After a fast failover,
@@ -32,6 +38,7 @@ enum link_rank { LINK_FOLLOWS = 1, LINK_PROMOTED, LINK_HOLDS_ROLE };
 
 enum { LINK_ANSWERED = '+', LINK_UNANSWERED = '-' };
 enum { LINK_NODES = 16, LINK_TEXT_BYTES = 16384, LINK_WHY_BYTES = 256 };
+enum { LINK_TENURE_BYTES = 24 };
 
 #define LINK_SOCKET "site.sock"
 #define LINK_LISTENS "listens"
@@ -41,5 +48,6 @@ enum { LINK_NODES = 16, LINK_TEXT_BYTES = 16384, LINK_WHY_BYTES = 256 };
 #define LINK_SOURCE "127.74.0.1"
 #define LINK_TO_SERVER "127.74.0.2"
 #define LINK_TO_COPY "127.74.0.3"
+#define LINK_TO_ADMITTED LINK_SOURCE
 
 #endif

@@ -29,6 +29,8 @@ struct dialer {
     struct peer peers[LINK_NODES];
     SSL *spares[SPARES];
     size_t peer_count, spare_count;
+    const struct peer *leader; /* of `tenure`; NULL: there is none */
+    uint64_t tenure, admitted;
 };
 
 /* False: the time is over. */
@@ -94,6 +96,15 @@ static void drop_spares(struct dialer *dialer)
 
 /* --- the threads --- */
 
+static void note_leader(struct dialer *dialer)
+{
+    const struct peer *best = best_peer(dialer),
+                      *leader = best->rank > LINK_FOLLOWS ? best : NULL;
+
+    dialer->tenure += leader != dialer->leader;
+    dialer->leader = leader;
+}
+
 /* Returns why it has ended. */
 static int hear_ranks(struct peer *peer, SSL *channel)
 {
@@ -113,6 +124,7 @@ static int hear_ranks(struct peer *peer, SSL *channel)
         if (rank != peer->rank)
             pthread_cond_broadcast(&dialer->changed);
         peer->rank = rank;
+        note_leader(dialer);
     } while (peer->rank != 0);
     channel_close(channel);
     drop_spares(dialer);
@@ -168,6 +180,8 @@ struct dialer *dialer_start(SSL_CTX *context, const char *const *hosts,
 
     *dialer = (struct dialer){.context = context,
                               .port = port,
+                              /* Above those of an earlier process. */
+                              .tenure = now_ms() * 1000,
                               .mutex = PTHREAD_MUTEX_INITIALIZER,
                               .changed = PTHREAD_COND_INITIALIZER};
     for (; *hosts != NULL; hosts++)
@@ -240,14 +254,50 @@ SSL *dialer_open(struct dialer *dialer, enum link_service service,
     return channel;
 }
 
+uint64_t dialer_admit(struct dialer *dialer, uint64_t tenure)
+{
+    uint64_t waiting;
+
+    pthread_mutex_lock(&dialer->mutex);
+    if (tenure == dialer->tenure)
+        dialer->admitted = tenure;
+    waiting = dialer->leader != NULL && dialer->admitted != dialer->tenure
+                  ? dialer->tenure
+                  : 0;
+    pthread_mutex_unlock(&dialer->mutex);
+    return waiting;
+}
+
+/* 0: the current one is not admitted. */
+static uint64_t admitted_tenure(struct dialer *dialer)
+{
+    uint64_t tenure;
+
+    pthread_mutex_lock(&dialer->mutex);
+    tenure = dialer->admitted == dialer->tenure ? dialer->tenure : 0;
+    pthread_mutex_unlock(&dialer->mutex);
+    return tenure;
+}
+
+SSL *dialer_open_admitted(struct dialer *dialer)
+{
+    const uint64_t tenure = admitted_tenure(dialer);
+    char why[LINK_WHY_BYTES];
+    SSL *channel = tenure != 0 ? dialer_open(dialer, LINK_SERVER, why) : NULL;
+
+    if (admitted_tenure(dialer) == tenure)
+        return channel;
+    channel_close(channel);
+    return NULL;
+}
+
 bool dialer_is_stale(const SSL *channel)
 {
-    const struct peer *peer = SSL_get_app_data(channel), *best;
+    const struct peer *peer = SSL_get_app_data(channel);
     bool stale;
 
     pthread_mutex_lock(&peer->dialer->mutex);
-    best = best_peer(peer->dialer);
-    stale = best != peer && best->rank > LINK_FOLLOWS;
+    stale = peer->dialer->leader != NULL && peer->dialer->leader != peer;
     pthread_mutex_unlock(&peer->dialer->mutex);
     return stale;
 }

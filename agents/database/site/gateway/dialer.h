@@ -24,4 +24,10 @@ SSL *dialer_open(struct dialer *dialer, enum link_service service,
 /* Of such a channel: whether another node has become the leader. */
 bool dialer_is_stale(const SSL *channel);
 
+/* Answers LINK_ADMIT. */
+uint64_t dialer_admit(struct dialer *dialer, uint64_t tenure);
+
+/* A channel for LINK_TO_ADMITTED, or NULL. */
+SSL *dialer_open_admitted(struct dialer *dialer);
+
 #endif

@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <inttypes.h>
 #include <linux/inet_diag.h>
 #include <linux/sock_diag.h>
 #include <poll.h>
@@ -150,14 +151,37 @@ static void serve_caller(struct connection *connection)
 
 /* --- to the other site --- */
 
+static bool read_byte(int fd, void *byte)
+{
+    poll(&(struct pollfd){fd, POLLIN, 0}, 1, -1);
+    return read(fd, byte, 1) == 1;
+}
+
+static void serve_admission(const struct connection *connection)
+{
+    char text[LINK_TENURE_BYTES];
+    size_t len = 0;
+
+    do {
+        if (len == sizeof text || !read_byte(connection->fd, &text[len]))
+            return;
+    } while (text[len++] != '\0');
+    dprintf(connection->fd, "%c%" PRIu64 "%c", LINK_ANSWERED,
+            dialer_admit(connection->gateway->dialer, strtoull(text, NULL, 10)),
+            '\0');
+}
+
 static void serve_question(struct connection *connection)
 {
     char why[LINK_WHY_BYTES];
     uint8_t service;
 
-    poll(&(struct pollfd){connection->fd, POLLIN, 0}, 1, -1);
-    if (read(connection->fd, &service, 1) != 1)
+    if (!read_byte(connection->fd, &service))
         return;
+    if (service == LINK_ADMIT) {
+        serve_admission(connection);
+        return;
+    }
     connection->channel =
         dialer_open(connection->gateway->dialer, service, why);
     if (connection->channel != NULL)
@@ -210,14 +234,22 @@ static bool may_enter(const struct connection *connection)
            (owner == 0 || owner == connection->gateway->user);
 }
 
+static bool is_at(const struct connection *connection, const char *address)
+{
+    return ipv4_of(&connection->own) == inet_addr(address);
+}
+
 static void serve_tunnel(struct connection *connection)
 {
-    const bool copies = ipv4_of(&connection->own) == inet_addr(LINK_TO_COPY);
+    const enum link_service service =
+        is_at(connection, LINK_TO_COPY) ? LINK_COPY : LINK_SERVER;
+    struct dialer *dialer = connection->gateway->dialer;
     char why[LINK_WHY_BYTES];
 
     if (may_enter(connection))
-        connection->channel = dialer_open(
-            connection->gateway->dialer, copies ? LINK_COPY : LINK_SERVER, why);
+        connection->channel = is_at(connection, LINK_TO_ADMITTED)
+                                  ? dialer_open_admitted(dialer)
+                                  : dialer_open(dialer, service, why);
     if (connection->channel != NULL)
         channel_pump(connection->channel, connection->fd, dialer_is_stale);
 }
@@ -227,8 +259,9 @@ static void serve_tunnel(struct connection *connection)
 static bool is_caller(const struct connection *connection)
 {
     return connection->own.any.sa_family != AF_UNIX &&
-           ipv4_of(&connection->own) != inet_addr(LINK_TO_SERVER) &&
-           ipv4_of(&connection->own) != inet_addr(LINK_TO_COPY);
+           !is_at(connection, LINK_TO_SERVER) &&
+           !is_at(connection, LINK_TO_COPY) &&
+           !is_at(connection, LINK_TO_ADMITTED);
 }
 
 static void end_connection(struct connection *connection)
