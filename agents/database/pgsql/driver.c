@@ -257,6 +257,7 @@ static int set_source(struct pgsql_session *session, const char *node)
                              session->site != SITE_UNSURE &&
                                  session->site != SITE_DEPOSED);
     pgsql_session_conninfo(session, node, session->database->self, conninfo);
+    pgsql_receiver_admit(session, node, NULL);
     if (session->unready)
         return pgsql_unready_follow(&session->paths, conninfo) != OCF_SUCCESS;
     pgsql_slots_follow(session, node);
@@ -342,8 +343,7 @@ static int prepare_to_follow(struct pgsql_session *session, const char *node)
     if (strcmp(ocf_text(session->ocf, DATABASE_FAILOVER), "fast") == 0)
         pgsql_standby_settings_join(session);
     if (ocf_given(session->ocf, PGSQL_RESTORE) &&
-        !pgsql_session_set(session, "restore_command",
-                           ocf_text(session->ocf, PGSQL_RESTORE)))
+        !pgsql_site_set_restore_command(session))
         return pgsql_session_fail(session, "cannot follow another node");
     return 0;
 }
@@ -427,7 +427,8 @@ static int fetch(void *context, const char *node, const struct position *until)
             return demote(session);
         if (ocf_now_ms() - checked_ms > 1000) {
             checked_ms = ocf_now_ms();
-            if (pgsql_receiver_is_refused(session, node, false, "", &now, 0,
+            if (!pgsql_receiver_admit(session, node, &now) ||
+                pgsql_receiver_is_refused(session, node, false, "", &now, 0,
                                           trouble))
                 rc = ENODATA;
         }

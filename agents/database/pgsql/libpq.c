@@ -221,6 +221,14 @@ const char *pgsql_libpq_value(struct pgsql_libpq *conn, const char *command)
     return run(conn, command) ? library.PQgetvalue(conn->result, 0, 0) : NULL;
 }
 
+const char *pgsql_libpq_history(struct pgsql_libpq *conn, unsigned timeline)
+{
+    char command[32];
+
+    snprintf(command, sizeof command, "TIMELINE_HISTORY %u", timeline);
+    return run(conn, command) ? library.PQgetvalue(conn->result, 0, 1) : NULL;
+}
+
 /* A WAL sender sends a message at once, even if it has no new WAL. If the requested segment
  * is gone, that message is the error. */
 bool pgsql_libpq_can_stream(struct pgsql_libpq *conn, const char *slot,

@@ -24,6 +24,9 @@ void pgsql_libpq_set_deadline(struct pgsql_libpq *conn, uint64_t deadline_ms);
 /* Runs a command and returns its first value, valid until the next command; NULL on failure. */
 const char *pgsql_libpq_value(struct pgsql_libpq *conn, const char *command);
 
+/* The same for the server's history file of that timeline. */
+const char *pgsql_libpq_history(struct pgsql_libpq *conn, unsigned timeline);
+
 /* False if the server rejects START_REPLICATION at that position with that slot ("" for
  * none); true also if it does not answer, or after an earlier error. Then call only _error and _close. */
 bool pgsql_libpq_can_stream(struct pgsql_libpq *conn, const char *slot,

@@ -1,16 +1,20 @@
 #include "agents/database/pgsql/receiver.h"
 
 #include <assert.h>
+#include <dirent.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "agents/common/as_user.h"
 #include "agents/database/pgsql/libpq.h"
 #include "agents/database/pgsql/position.h"
 #include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/standby_settings.h"
 #include "agents/database/pgsql/wal.h"
+#include "agents/database/site/link.h"
 #include "agents/database/support/route.h"
 
 enum {
@@ -18,6 +22,7 @@ enum {
     WATCH_MS = 2000,  /* for streaming or replay to resume */
     CONNECT_MS = 300, /* for a new source */
     PAUSE_MS = 20,
+    HISTORY_BYTES = 1000000,
     SILENT_S = 10, /* wal_receiver_timeout */
     /* Lag is reported from FAR_MB, or from SOME_MB and LONG_S together. */
     FAR_MB = 256,
@@ -72,6 +77,22 @@ enum pgsql_receiver_origin pgsql_receiver_origin(
     return origin;
 }
 
+static unsigned timeline_of(const struct position *position)
+{
+    unsigned timeline = 0;
+
+    assert(position->count > 0);
+    sscanf(position->parts[0].author, "%*[^-]-%x", &timeline);
+    return timeline;
+}
+
+static bool is_in_recovery(struct pgsql_libpq *conn)
+{
+    const char *standby = pgsql_libpq_value(conn, "SHOW in_hot_standby");
+
+    return standby != NULL && strcmp(standby, "on") == 0;
+}
+
 /* While a server that archives is promoted, its last segment is missing for a moment. */
 bool pgsql_receiver_is_refused(const struct pgsql_session *session,
                                const char *source, bool of_primary,
@@ -83,22 +104,17 @@ bool pgsql_receiver_is_refused(const struct pgsql_session *session,
     uint64_t at = position->parts[0].last;
     enum pgsql_receiver_origin origin;
     struct pgsql_libpq *conn = connect_to(session, source, &origin, trouble);
-    unsigned timeline = 0;
-    const char *standby;
     bool streaming, early;
 
     if (conn == NULL)
         return origin == PGSQL_RECEIVER_OTHER;
-    assert(position->count > 0);
-    sscanf(position->parts[0].author, "%*[^-]-%x", &timeline);
     /* A relay is always in recovery. */
     if (pgsql_site_is_standby(session) && !pgsql_site_is_node(source))
         of_primary = false;
-    standby =
-        of_primary ? pgsql_libpq_value(conn, "SHOW in_hot_standby") : NULL;
-    early = standby != NULL && strcmp(standby, "on") == 0;
-    streaming = pgsql_libpq_can_stream(
-        conn, slot, segment > 0 ? at - at % segment : at, timeline);
+    early = of_primary && is_in_recovery(conn);
+    streaming =
+        pgsql_libpq_can_stream(conn, slot, segment > 0 ? at - at % segment : at,
+                               timeline_of(position));
     if (pgsql_libpq_error(conn)[0] != '\0')
         snprintf(trouble, DRIVER_TROUBLE_BYTES,
                  "cannot stream WAL from %.80s: %.140s", source,
@@ -127,6 +143,90 @@ bool pgsql_receiver_is_abandoned(const struct pgsql_session *session,
            !pgsql_receiver_is_refused(session, source, true, "", replayed,
                                       segment, trouble) &&
            trouble[0] == '\0';
+}
+
+/* --- admitting the other site --- */
+
+/* The highest timeline with a history file in pg_wal, or 1. 0: the directory cannot be read. */
+static unsigned newest_timeline(const struct pgsql_paths *paths)
+{
+    char path[PGSQL_PATHS_BYTES + sizeof "/pg_wal"], *end;
+    unsigned newest = 1;
+    struct as_user user;
+    DIR *dir = NULL;
+
+    snprintf(path, sizeof path, "%s/pg_wal", paths->data);
+    if (as_user_begin(&user, paths->dir.uid, paths->dir.gid) == 0)
+        dir = opendir(path);
+    as_user_end(&user);
+    if (dir == NULL)
+        return 0;
+    for (const struct dirent *file; (file = readdir(dir)) != NULL;) {
+        const unsigned timeline = (unsigned)strtoul(file->d_name, &end, 16);
+
+        if (strcmp(end, ".history") == 0 && timeline > newest)
+            newest = timeline;
+    }
+    closedir(dir);
+    return newest;
+}
+
+/* Whether the same promotion has begun that timeline on both servers, if this one knows it. */
+static enum pgsql_receiver_origin compare_timeline(
+    const struct pgsql_paths *paths, struct pgsql_libpq *conn,
+    unsigned timeline)
+{
+    static char text[HISTORY_BYTES];
+    struct position own, theirs;
+    const char *history;
+    char name[32];
+
+    snprintf(name, sizeof name, "pg_wal/%08X.history", timeline);
+    if (timeline == 1 || !pgsql_paths_has(paths, name))
+        return PGSQL_RECEIVER_SAME;
+    history = pgsql_libpq_history(conn, timeline);
+    /* The error names a file that the source lacks, in any language. */
+    if (history == NULL && strstr(pgsql_libpq_error(conn), name) != NULL)
+        return PGSQL_RECEIVER_OTHER;
+    if (history == NULL ||
+        !smallfile_read(&paths->dir, name, text, sizeof text) ||
+        !pgsql_position_parse("", timeline, 0, text, &own) ||
+        !pgsql_position_parse("", timeline, 0, history, &theirs))
+        return PGSQL_RECEIVER_UNKNOWN;
+    return position_has(&theirs, &own) ? PGSQL_RECEIVER_SAME
+                                       : PGSQL_RECEIVER_OTHER;
+}
+
+/* The standby may have received later timelines than it has replayed. */
+bool pgsql_receiver_admit(const struct pgsql_session *session,
+                          const char *source, const struct position *replayed)
+{
+    const uint64_t until_ms =
+        budget_within_ms(session->database, BUDGET_LAST, QUERY_MS);
+    const uint64_t tenure = pgsql_site_is_node(source)
+                                ? link_new_tenure(session->ocf, until_ms)
+                                : 0;
+    char trouble[DRIVER_TROUBLE_BYTES];
+    enum pgsql_receiver_origin origin;
+    struct pgsql_libpq *conn;
+    unsigned newest;
+
+    if (tenure == 0)
+        return true;
+    conn = connect_to(session, source, &origin, trouble);
+    newest = newest_timeline(&session->paths);
+    /* A leader may still get other data before it opens. One that has offered them stays closed. */
+    if (conn == NULL || newest == 0 ||
+        (session->site != SITE_TAKING && is_in_recovery(conn)) ||
+        *pgsql_libpq_error(conn) != '\0')
+        origin = PGSQL_RECEIVER_UNKNOWN;
+    for (unsigned timeline = replayed != NULL ? timeline_of(replayed) : newest;
+         origin == PGSQL_RECEIVER_SAME && timeline <= newest; timeline++)
+        origin = compare_timeline(&session->paths, conn, timeline);
+    pgsql_libpq_close(conn);
+    if (origin == PGSQL_RECEIVER_SAME)
+        link_admit(session->ocf, tenure, until_ms);
+    return origin != PGSQL_RECEIVER_OTHER;
 }
 
 /* --- querying the standby --- */
@@ -272,6 +372,13 @@ int pgsql_receiver_status(struct pgsql_session *session,
                              status->source, sizeof status->source))
         return 0;
     replayed = now.replayed;
+    /* `follow` removes the history files of timelines that have not been replayed. */
+    if (!pgsql_receiver_admit(session, status->source, &status->position)) {
+        status->stopped = true;
+        snprintf(status->trouble, sizeof status->trouble,
+                 SITE_NODE " does not continue this node's timeline");
+        return 0;
+    }
     if (!let_connect(session, &now))
         return pgsql_session_query_failed(session);
     if (!now.streaming && !now.paused)

@@ -29,6 +29,12 @@ enum pgsql_receiver_origin pgsql_receiver_origin(
     const struct pgsql_session *session, const char *source,
     char trouble[DRIVER_TROUBLE_BYTES]);
 
+/* If `source` is the other site, and has a new primary: lets the WAL receiver through to that, unless their
+ * timelines differ (site.h). `replayed` may be NULL after a demotion, or if the standby is unready. False:
+ * they differ. A source that cannot be asked is left to the next call. */
+bool pgsql_receiver_admit(const struct pgsql_session *session,
+                          const char *source, const struct position *replayed);
+
 /* Whether `source` refuses to stream from this position, with that slot or "". Given the size of a
  * `segment`, it requests WAL from the start of one, like the WAL receiver. `trouble` gets the source's
  * error, or the connection's. With `of_primary`, the refusal of a server in recovery does not count. */

@@ -370,12 +370,13 @@ void pgsql_session_conninfo(const struct pgsql_session *session,
 {
     char name[PGSQL_SESSION_NAME_MAX + 32] = "";
     bool streams = strcmp(as, session->database->self) == 0;
+    bool relays = streams && pgsql_site_is_node(node);
     /* Only a standby gets the short timeout: a copy may stall for longer, and a shutdown ends
      * its senders. */
     const char *options =
         streams ? "-cwal_sender_timeout=5s" : "'" COPY_OPTIONS "'";
 
-    if (streams && pgsql_site_is_node(node))
+    if (relays)
         as = PGSQL_SITE_NAME;
     if (!streams || !has_name(&session->paths, as))
         snprintf(name, sizeof name, " application_name='%.*s'",
@@ -384,7 +385,8 @@ void pgsql_session_conninfo(const struct pgsql_session *session,
              "host='%s' port=%u"
              " user='%s'%s passfile='%s/hotwarm.pgpass' "
              "dbname=postgres connect_timeout=5 options=%s ",
-             database_address(session->database, node),
+             relays ? LINK_TO_ADMITTED
+                    : database_address(session->database, node),
              database_port(session->database, node,
                            (unsigned)ocf_number(session->ocf, PGSQL_PGPORT)),
              ocf_text(session->ocf, PGSQL_REPUSER), name, session->paths.data,

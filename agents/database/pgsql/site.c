@@ -2,6 +2,40 @@
 
 #include <inttypes.h>
 
+#include "agents/common/paths.h"
+#include "agents/database/pgsql/param.h"
+#include "lib/buf.h"
+
+/* Quotes it for the shell, and against the server's placeholders. */
+static void add_word(struct buf *command, const char *word)
+{
+    buf_u8(command, '\'');
+    for (; *word != '\0'; word++)
+        buf_printf(command, "%s%c",
+                   *word == '\''  ? "'\\'"
+                   : *word == '%' ? "%"
+                                  : "",
+                   *word);
+    buf_u8(command, '\'');
+}
+
+/* At the active site too, whose standbys keep the setting through a move. */
+bool pgsql_site_set_restore_command(struct pgsql_session *session)
+{
+    const char *given = ocf_text(session->ocf, PGSQL_RESTORE);
+    struct buf command = {0};
+    bool good;
+
+    if (!link_is_set(session->ocf))
+        return pgsql_session_set(session, "restore_command", given);
+    add_word(&command, paths_libexec("hotwarm-postgresql"));
+    buf_printf(&command, " restore_wal \"$PWD\" %%f %%p ");
+    add_word(&command, given);
+    good = pgsql_session_set(session, "restore_command", buf_text(&command));
+    buf_free(&command);
+    return good;
+}
+
 void pgsql_site_note(void *context, const struct record_site *site)
 {
     struct pgsql_session *session = context;

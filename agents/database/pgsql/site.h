@@ -4,7 +4,13 @@
  *   The relay streams under the name PGSQL_SITE_NAME, which no node can have. So it is never in
  *   synchronous_standby_names. It uses no slot, and so holds back no WAL at the other site.
  *
+ *   Two promotions can give their timelines the same number. A WAL receiver reconnects by itself, and would
+ *   write the second one over the first. So it connects through LINK_TO_ADMITTED, which leads to a new
+ *   primary only after pgsql_receiver_admit has compared the history files. The archive is the other
+ *   way in, so restore_command runs within a script that compares them too.
+ *
  * INVARIANTS (tests/ocf/run-pgsql-sites)
+ *   No node receives another timeline of the same number over its own.
  *   The other site acknowledges no commit, whatever its nodes are called.
  *   Only a move to the other site makes a shutdown wait for it.
  */
@@ -14,6 +20,9 @@
 #include "agents/database/pgsql/session.h"
 
 #define PGSQL_SITE_NAME "hotwarm site"
+
+/* A regular expression for a restore_command that is wrapped. */
+#define PGSQL_SITE_RESTORE "hotwarm-postgresql. restore_wal"
 
 /* For the FROM of a query: the WAL senders, without that of the other site. */
 #define PGSQL_SITE_LOCAL_SENDERS                                               \
@@ -30,6 +39,9 @@ static inline bool pgsql_site_is_standby(const struct pgsql_session *session)
 {
     return session->site == SITE_STANDBY || session->site == SITE_TAKING;
 }
+
+/* Sets restore_command to the parameter, which a second site wraps. Returns as pgsql_session_set. */
+bool pgsql_site_set_restore_command(struct pgsql_session *session);
 
 /* `note_site` and `measure` of driver.h. */
 void pgsql_site_note(void *context, const struct record_site *site);

@@ -68,7 +68,8 @@ const char *database_node(const struct database *database, const char *address)
     const uint64_t until_ms = ocf_now_ms() + KNOCK_RESOLVE_MS;
     char number[RESOLVER_LIST_BYTES], list[RESOLVER_LIST_BYTES];
 
-    if (strcmp(address, LINK_TO_SERVER) == 0)
+    if (strcmp(address, LINK_TO_SERVER) == 0 ||
+        strcmp(address, LINK_TO_ADMITTED) == 0)
         return SITE_NODE;
     for (size_t i = 0; i < links->count; i++) {
         if (strcmp(links->list[i].address, address) == 0)
