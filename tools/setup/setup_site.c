@@ -80,4 +80,6 @@ void setup_site_check(json_t *result, const struct setup_wish *wish,
         validate_additions(result, wish, existing);
     else if (standby)
         call_active_site(result, wish, cluster);
+    else
+        findings_add(result, SETUP_SITE_TAKEOVER, name, name);
 }

@@ -4,7 +4,7 @@
 
 #include "tools/setup/setup_plan.h"
 
-/* Adds an error for each obstacle, if the wish has site_nodes. `existing` is the database's resource,
+/* Adds a finding for each obstacle, if the wish has site_nodes. `existing` is the database's resource,
  * or NULL for a new one. `result` must have "name". */
 void setup_site_check(json_t *result, const struct setup_wish *wish,
                       const json_t *cluster, const json_t *existing);
