@@ -21,6 +21,7 @@ struct site_node {
     /* Pacemaker and the agent */
     bool runs, promoted, offers, informed;
     bool older;      /* its agent reads only format 1 */
+    bool offline;    /* its replica has failed, but its server runs */
     bool busy;       /* an action runs */
     bool killed;     /* nothing that this action does has an effect any more */
     bool holds_copy; /* until the action ends */

@@ -138,7 +138,9 @@ static void save(void *context, const struct site_report *own)
 
 static bool is_online(void *context, const char *name)
 {
-    return site_servers_find(context, name) != NULL;
+    const struct site_node *node = site_servers_find(context, name);
+
+    return node != NULL && !node->offline;
 }
 
 static bool falters(void *context, const char *name)
@@ -148,7 +150,8 @@ static bool falters(void *context, const char *name)
 
 static enum failover_port try_port(void *context, const char *name)
 {
-    return is_online(context, name) ? FAILOVER_PORT_OPEN : FAILOVER_PORT_CLOSED;
+    return site_servers_find(context, name) != NULL ? FAILOVER_PORT_OPEN
+                                                    : FAILOVER_PORT_CLOSED;
 }
 
 static void note(void *context, enum failover_site_event event)
@@ -542,6 +545,21 @@ static void return_stale(struct site *site)
         model_breaks("a stale node is the relay beside a current one");
 }
 
+/* The relay needs a copy while its standby has no replica, and so cannot learn of that. */
+static void copy_beside_offline(struct site *site)
+{
+    struct site_node *relay = promoted(site),
+                     *primary = promoted(site_servers_other(site));
+    struct site_node *standby = &site->nodes[relay == site->nodes];
+
+    standby->busy = standby->offline = true;
+    primary->oldest = WRITES;
+    for (int i = 0; i < 4; i++)
+        run(relay, MONITOR);
+    primary->oldest = 0;
+    standby->busy = standby->offline = false;
+}
+
 /* The standby site's replica group is created again during a cut, with or without a restart of its
  * servers. The administrator types what the status says about the data. */
 static void lose_record(struct site *site)
@@ -602,6 +620,10 @@ static void run_seed(uint64_t seed)
     for (int round = 0; round < ROUNDS && world.broken == NULL; round++) {
         world.faults = true;
         run_steps();
+        active = become_well();
+    }
+    if (world.broken == NULL && site_servers_other(active)->count > 1) {
+        copy_beside_offline(site_servers_other(active));
         active = become_well();
     }
     if (world.broken == NULL)
