@@ -522,6 +522,15 @@ static void run_steps(void)
         step();
 }
 
+/* One relay sees more terms of the active site than a position has authors. */
+static void outlast_authors(struct site *active)
+{
+    for (int i = 0; i <= POSITION_AUTHORS && world.broken == NULL; i++) {
+        run(promoted(active), DEMOTE);
+        become_well();
+    }
+}
+
 /* The relay fails while the sites are apart, and a node returns that has been off for long. */
 static void return_stale(struct site *site)
 {
@@ -615,6 +624,8 @@ static void run_seed(uint64_t seed)
             model_breaks("a move fails, or needs a copy");
     }
     world.calm = false;
+    if (seed % 8 == 0)
+        outlast_authors(active);
     if (world.broken == NULL && site_servers_other(active)->count == NODES)
         return_stale(site_servers_other(active));
     for (int round = 0; round < ROUNDS && world.broken == NULL; round++) {

@@ -272,6 +272,19 @@ static enum failover_result follow(struct failover *failover,
                : failover_copy_send(failover, record);
 }
 
+/* The record knows the nodes' data by their positions at the beginning of the term. Each term of the other
+ * site adds an author, and a position that had forgotten those would count as foreign. */
+static bool needs_new_term(const struct record *record,
+                           const struct position *position)
+{
+    size_t authors = 0;
+
+    for (size_t i = 0; i < position->count; i++)
+        authors +=
+            position_find(&record->base, position->parts[i].author) == NULL;
+    return authors > POSITION_AUTHORS / 3;
+}
+
 /* FAILOVER_DONE, unless the state is HEALTH_PRIMARY: read the record again. */
 static enum failover_result relay(struct failover *failover)
 {
@@ -293,10 +306,12 @@ static enum failover_result relay(struct failover *failover)
         return failover_demote(failover, false);
     if (record.site.role != SITE_STANDBY || !leads(failover, &record))
         return FAILOVER_DONE;
-    return is_source(&record, &other) &&
-                   (record_get(&record, failover->self)->copies > 0 ||
-                    needs_copy(&status, &other))
-               ? copy(failover)
+    if (is_source(&record, &other) &&
+        (record_get(&record, failover->self)->copies > 0 ||
+         needs_copy(&status, &other)))
+        return copy(failover);
+    return needs_new_term(&record, &status.position)
+               ? failover_demote(failover, false)
                : follow(failover, &record, &status, &other);
 }
 
