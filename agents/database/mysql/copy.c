@@ -440,14 +440,17 @@ int mysql_copy_send(const struct database *database, struct mysql_conn *conn,
     const char *key = strchr(ticket, ':');
     char port[16], state[POSITION_TEXT_BYTES], login[MYSQL_PATH_BYTES],
         key_file[MYSQL_PATH_BYTES];
+    struct position position;
 
     if (key == NULL || mysql_paths_share(ocf, key_name, key + 1) != 0 ||
-        !mysql_conn_exec(conn, "SELECT @@gtid_binlog_state AS s"))
+        !mysql_conn_exec(conn, "SELECT @@gtid_binlog_state AS s") ||
+        !mysql_position_parse("", mysql_conn_text(conn, "s"), &position))
         return 1;
     snprintf(
         port, sizeof port, "%u",
         database_port(database, node, (unsigned)strtoul(ticket, NULL, 10)));
-    snprintf(state, sizeof state, "%s", mysql_conn_text(conn, "s"));
+    /* The server's own list grows with each term, and may not fit. */
+    mysql_position_state(&position, state);
     mysql_paths_file(ocf, MYSQL_IN_RUN, MYSQL_LOGIN_OPTIONS, login);
     mysql_paths_file(ocf, MYSQL_IN_RUN, key_name, key_file);
     return run_script(
