@@ -6,6 +6,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agents/database/mysql/position.h"
+
 enum {
     MAGIC_BYTES = 4,
     TYPE_AT = 4,
@@ -68,16 +70,53 @@ enum {
     DDL = 32
 };
 
+/* False: it is another event. */
+static bool read_gtid(const unsigned char *event, size_t length,
+                      struct position_part *gtid)
+{
+    if (event[TYPE_AT] != MARIADB_GTID || length <= GTID_FLAGS_AT)
+        return false;
+    gtid->last = read64(event + BODY_AT);
+    snprintf(gtid->author, sizeof gtid->author, "%" PRIu32 "-%" PRIu32,
+             read32(event + DOMAIN_AT), read32(event + SERVER_AT));
+    return true;
+}
+
+/* Whether the history has the write at that offset. A full position has forgotten its oldest authors. It has
+ * their writes if it has a later one of that domain. `proofs` keeps the offset of that, for each domain. */
+static bool is_shared(const struct mysql_binlog *log, size_t at,
+                      struct position_part gtid, const struct position *history,
+                      size_t proofs[POSITION_AUTHORS])
+{
+    const struct position_part *domain =
+        mysql_position_head(history, gtid.author);
+
+    if (history->count < POSITION_FULL || domain == NULL ||
+        position_find(history, gtid.author) != NULL)
+        return gtid.last <= position_last(history, gtid.author);
+    size_t *proof = &proofs[domain - history->parts];
+
+    for (size_t next = at, length;
+         *proof < at && (length = event_length(log, next)) > 0;
+         next += length) {
+        if (read_gtid(log->bytes + next, length, &gtid) &&
+            mysql_position_head(history, gtid.author) == domain &&
+            gtid.last <= position_last(history, gtid.author))
+            *proof = next;
+    }
+    return *proof > at;
+}
+
 void mysql_binlog_scan_mariadb(struct mysql_binlog *log,
                                const struct position *history)
 {
-    char author[POSITION_AUTHOR_BYTES];
+    size_t proofs[POSITION_AUTHORS] = {0};
 
     log->head = MAGIC_BYTES + event_length(log, MAGIC_BYTES);
     for (size_t at = log->head, length; (length = event_length(log, at)) > 0;
          at += length) {
         const unsigned char *event = log->bytes + at;
-        uint64_t number;
+        struct position_part gtid;
 
         /* Encrypted events are valid only at their offset, so the file is saved whole. Its
          * name may recur after a cut. */
@@ -88,12 +127,9 @@ void mysql_binlog_scan_mariadb(struct mysql_binlog *log,
                      read32(log->bytes + MAGIC_BYTES), log->size);
             return;
         }
-        if (event[TYPE_AT] != MARIADB_GTID || length <= GTID_FLAGS_AT)
+        if (!read_gtid(event, length, &gtid))
             continue;
-        number = read64(event + BODY_AT);
-        snprintf(author, sizeof author, "%" PRIu32 "-%" PRIu32,
-                 read32(event + DOMAIN_AT), read32(event + SERVER_AT));
-        if (log->tail == 0 && number <= position_last(history, author)) {
+        if (log->tail == 0 && is_shared(log, at, gtid, history, proofs)) {
             log->shares = true;
             continue;
         }
@@ -101,8 +137,8 @@ void mysql_binlog_scan_mariadb(struct mysql_binlog *log,
             log->irreversible = NOT_TRANSACTIONAL;
         if (log->tail == 0) {
             log->tail = at;
-            snprintf(log->name, sizeof log->name, "%s-%" PRIu64, author,
-                     number);
+            snprintf(log->name, sizeof log->name, "%s-%" PRIu64, gtid.author,
+                     gtid.last);
         }
     }
 }

@@ -73,8 +73,8 @@ static bool find_own_writes(struct mysql_conn *conn,
                             const struct position *donor,
                             char keep[MYSQL_PATH_BYTES])
 {
-    struct position own, start;
-    char *dot;
+    struct position own, shared, start;
+    char theirs[POSITION_TEXT_BYTES], *dot;
 
     keep[0] = '\0';
     if (!mysql_dialect_state(conn) || !mysql_dialect_position(conn, &own) ||
@@ -82,7 +82,10 @@ static bool find_own_writes(struct mysql_conn *conn,
         return false;
     if (position_has(donor, &own))
         return true;
-    if (!mysql_conn_exec(conn, "SHOW MASTER STATUS"))
+    mysql_position_state(donor, theirs);
+    if (!mysql_position_share(mysql_conn_text(conn, "all_gtids"), theirs,
+                              &shared) ||
+        !mysql_conn_exec(conn, "SHOW MASTER STATUS"))
         return false;
     snprintf(keep, MYSQL_PATH_BYTES, "%.400s", mysql_conn_text(conn, "File"));
     dot = strrchr(keep, '.');
@@ -92,7 +95,7 @@ static bool find_own_writes(struct mysql_conn *conn,
                            "AS start",
                            mysql_conn_quote(conn, keep)) &&
            mysql_position_parse(mysql_conn_text(conn, "start"), "", &start)) {
-        if (position_has(donor, &start))
+        if (mysql_position_precedes(&start, &shared))
             return true;
         snprintf(dot, 32, ".%06llu", strtoull(dot + 1, NULL, 10) - 1);
     }

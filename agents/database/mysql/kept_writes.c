@@ -33,7 +33,8 @@ enum { COMMAND_BYTES = 320 };
 static const char NOTE[] = "hotwarm-kept-note";
 
 struct writes {
-    struct position own, theirs;
+    struct position own;
+    struct position shared; /* MariaDB: what the donor has of that */
     uint64_t count;
     const char *gtids; /* MySQL; quoted */
     struct argv files;
@@ -43,22 +44,16 @@ struct writes {
 /* --- which they are --- */
 
 /* Within a domain, the numbers continue from one author to the next. */
-static void count_mariadb(struct writes *writes)
+static bool count_mariadb(struct mysql_conn *conn, const char *theirs,
+                          struct writes *writes)
 {
-    const struct position *own = &writes->own;
-    struct position shared = {0}, sorted = {0};
-
-    for (size_t i = 0; i < own->count; i++) {
-        const struct position_part *part = &own->parts[i];
-        const uint64_t theirs = position_last(&writes->theirs, part->author);
-
-        if (theirs > 0)
-            mysql_position_add(&shared,
-                               theirs < part->last ? theirs : part->last, "%s",
-                               part->author);
-    }
-    mysql_position_merge(&sorted, &shared);
-    writes->count = mysql_position_writes(own) - mysql_position_writes(&sorted);
+    if (!mysql_dialect_state(conn) ||
+        !mysql_position_share(mysql_conn_text(conn, "all_gtids"), theirs,
+                              &writes->shared))
+        return false;
+    writes->count = mysql_position_writes(&writes->own) -
+                    mysql_position_writes(&writes->shared);
+    return true;
 }
 
 /* The agent's marks are no writes (gtid_set.h). */
@@ -83,12 +78,12 @@ static bool compare(const struct mysql_session *session, const char *donor,
 {
     struct mysql_conn *remote = mysql_account_open_donor(
         session->database, !mysql_conn_is_mariadb(session->conn), donor);
-    bool known = remote != NULL && mysql_dialect_state(remote) &&
-                 mysql_dialect_position(remote, &writes->theirs);
+    bool known = remote != NULL && mysql_dialect_state(remote);
 
     mysql_conn_set_deadline(session->conn, session->database->deadline_ms);
     if (known && mysql_conn_is_mariadb(session->conn))
-        count_mariadb(writes);
+        known = count_mariadb(session->conn,
+                              mysql_conn_text(remote, "all_gtids"), writes);
     else if (known)
         known = count_mysql(session->conn, mysql_conn_text(remote, "all_gtids"),
                             writes);
@@ -109,7 +104,7 @@ static bool begins_before(struct mysql_conn *conn, const struct writes *writes)
                    file) &&
                mysql_position_parse(mysql_conn_text(conn, "start"), "",
                                     &start) &&
-               position_has(&writes->theirs, &start);
+               mysql_position_precedes(&start, &writes->shared);
     return mysql_conn_exec(conn, "SHOW BINLOG EVENTS IN %s LIMIT 1,1", file) &&
            mysql_conn_count(conn,
                             "SELECT GTID_SUBSET(%s, "
@@ -149,7 +144,7 @@ static size_t find_offset(const struct smallfile_dir *data,
 
     if (mysql_log_files_map(data, writes->files.words[writes->first],
                             MYSQL_BINLOG_HEADER_BYTES, &log)) {
-        mysql_binlog_scan_mariadb(&log, &writes->theirs);
+        mysql_binlog_scan_mariadb(&log, &writes->shared);
         mysql_log_files_unmap(&log);
     }
     return log.tail > 0 ? log.tail : FIRST_EVENT;

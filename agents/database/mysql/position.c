@@ -46,6 +46,13 @@ struct gtid {
     bool newest; /* of its domain */
 };
 
+/* With room for both texts. A GTID has at least five characters. */
+static struct gtid *make_list(const char *first, const char *second)
+{
+    return mem_calloc((strlen(first) + strlen(second)) / 5 + 2,
+                      sizeof(struct gtid));
+}
+
 /* Appends a list of GTIDs. */
 static bool parse_list(const char *text, bool newest, struct gtid *list,
                        size_t *count)
@@ -136,9 +143,7 @@ static bool describe(const struct gtid *list, size_t count,
 bool mysql_position_parse(const char *newest, const char *all,
                           struct position *position)
 {
-    /* A GTID has at least five characters. */
-    struct gtid *list =
-        mem_calloc((strlen(newest) + strlen(all)) / 5 + 2, sizeof *list);
+    struct gtid *list = make_list(newest, all);
     struct position read = {0};
     size_t count = 0;
     bool valid = parse_list(newest, true, list, &count) &&
@@ -166,7 +171,48 @@ bool mysql_position_merge(struct position *position,
     return mysql_position_parse("", both, position);
 }
 
+bool mysql_position_share(const char *own, const char *theirs,
+                          struct position *shared)
+{
+    struct gtid *list = make_list(own, theirs);
+    size_t count = 0, common = 0;
+    bool valid = parse_list(own, false, list, &count);
+    const size_t own_count = count;
+
+    valid = valid && parse_list(theirs, false, list, &count);
+    for (size_t i = 0; i < own_count; i++) {
+        size_t j = own_count;
+
+        while (j < count &&
+               strcmp(list[i].part.author, list[j].part.author) != 0)
+            j++;
+        if (j < count)
+            list[common++] =
+                list[list[i].part.last < list[j].part.last ? i : j];
+    }
+    qsort(list, common, sizeof *list, newest_first);
+    *shared = (struct position){0};
+    valid = valid && describe(list, common, shared);
+    free(list);
+    return valid;
+}
+
 /* --- reading a position --- */
+
+/* Within a domain, the numbers continue from one author to the next. */
+bool mysql_position_precedes(const struct position *position,
+                             const struct position *later)
+{
+    for (size_t i = 0; i < position->count; i++) {
+        const struct position_part *part = &position->parts[i];
+        const struct position_part *head =
+            mysql_position_head(later, part->author);
+
+        if (is_gtid(part) && (head == NULL || head->last < part->last))
+            return false;
+    }
+    return true;
+}
 
 static size_t print_gtid(char *text, size_t len, size_t size,
                          const struct position_part *part)

@@ -66,6 +66,16 @@ bool mysql_position_parse(const char *newest, const char *all,
 bool mysql_position_merge(struct position *position,
                           const struct position *other);
 
+/* The writes that two values of gtid_binlog_state have in common. Those know more authors than a position.
+ * False as for mysql_position_parse. */
+bool mysql_position_share(const char *own, const char *theirs,
+                          struct position *shared);
+
+/* Of two positions in one server's history: whether the first is not beyond the second. Unlike
+ * position_has, this also knows of authors that `later` has forgotten. */
+bool mysql_position_precedes(const struct position *position,
+                             const struct position *later);
+
 /* The GTID of each domain's newest write, or "". */
 void mysql_position_newest(const struct position *position,
                            char gtid[MYSQL_GTID_BYTES]);

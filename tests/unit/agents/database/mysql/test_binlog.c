@@ -1,3 +1,4 @@
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,6 +15,7 @@ enum {
     WRITE_ROWS = 30,
     GTID = 33,
     COMPRESSED = 40,
+    MARIADB_GTID = 162,
     MARIADB_ENCRYPTION = 164,
     HEADER_BYTES = 19,
     OWN = 0xab,
@@ -239,11 +241,46 @@ static void last_commit_is_found_from_any_end(void **state)
     assert_int_equal(last_commit_ms(&file, file.size), -1);
 }
 
+/* Each author makes one write, with its own number. Returns the offset. */
+static size_t add_author(struct file *file, unsigned char domain,
+                         unsigned char number, struct position *history)
+{
+    const size_t at = file->size;
+    unsigned char *body = add(file, MARIADB_GTID, 13);
+    char author[POSITION_AUTHOR_BYTES];
+
+    file->bytes[at + 5] = body[0] = number;
+    body[8] = domain;
+    snprintf(author, sizeof author, "%d-%d", domain, number);
+    if (history != NULL)
+        position_add(history, author, number);
+    return at;
+}
+
+static void forgotten_authors_are_not_the_tail(void **state)
+{
+    struct file file = {.bytes = "\376bin", .size = 4};
+    struct mysql_binlog log = {.bytes = file.bytes};
+    struct position history = {0};
+    size_t tail;
+
+    (void)state;
+    add(&file, FORMAT, 100);
+    for (int i = 1; i < POSITION_AUTHORS + 4; i++)
+        add_author(&file, 0, (unsigned char)i, &history);
+    tail = add_author(&file, 0, 50, NULL);
+    add_author(&file, 1, 51, &history);
+    log.size = file.size;
+    mysql_binlog_scan_mariadb(&log, &history);
+    assert_int_equal(log.tail, tail);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(tail_begins_after_the_history),
         cmocka_unit_test(log_may_end_anywhere),
+        cmocka_unit_test(forgotten_authors_are_not_the_tail),
         cmocka_unit_test(only_known_changes_are_reversible),
         cmocka_unit_test(the_agents_probe_is_reversible),
         cmocka_unit_test(nothing_else_may_follow_the_tail),

@@ -262,12 +262,49 @@ static void writes_of_standbys(void **state)
     assert_int_equal(mysql_gtid_set_tagged(A ":1-5:t:1-2:u:7", A), 3);
 }
 
+/* Author N has written up to number 10 * N. */
+static void print_terms(char text[POSITION_TEXT_BYTES], int count,
+                        const char *rest)
+{
+    for (int i = 1; i <= count; i++)
+        text += sprintf(text, "0-%d-%d,", i, 10 * i);
+    sprintf(text, "%s", rest);
+}
+
+static bool precedes(const char *gtids, const struct position *later)
+{
+    const struct position position = state_of(gtids);
+
+    return mysql_position_precedes(&position, later);
+}
+
+static void fork_is_found_among_many_authors(void **state)
+{
+    char own[POSITION_TEXT_BYTES], theirs[POSITION_TEXT_BYTES],
+        gtid[MYSQL_GTID_BYTES];
+    struct position shared;
+
+    (void)state;
+    print_terms(own, 19, "0-20-203,0-99-207,1-1-4,2-1-1");
+    print_terms(theirs, 40, "1-1-6");
+    assert_true(mysql_position_share(own, theirs, &shared));
+    mysql_position_newest(&shared, gtid);
+    assert_string_equal(gtid, "0-20-200,1-1-4");
+    assert_true(precedes("", &shared));
+    assert_true(precedes("0-1-5", &shared));
+    assert_true(precedes("0-20-200,1-1-4", &shared));
+    assert_false(precedes("0-20-201,1-1-4", &shared));
+    assert_false(precedes("0-1-5,2-1-1", &shared));
+    assert_false(mysql_position_share(own, "0-1", &shared));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(positions),
         cmocka_unit_test(refused),
         cmocka_unit_test(domains),
+        cmocka_unit_test(fork_is_found_among_many_authors),
         cmocka_unit_test(sets_of_older_agents),
         cmocka_unit_test(sets_are_compared_whole),
         cmocka_unit_test(sets_too_long_for_a_position),
