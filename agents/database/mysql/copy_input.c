@@ -56,6 +56,10 @@ int mysql_copy_input_layout(const struct ocf *ocf, struct mysql_conn *conn)
             "'log_error','slow_query_log_file','general_log_file','socket',"
             "'pid_file','tmpdir','innodb_tmpdir','secure_file_priv',"
             "'innodb_temp_tablespaces_dir',"
+            /* What a server on the replaced data needs besides. */
+            "'innodb_page_size','innodb_undo_tablespaces','aria_block_size',"
+            "'lower_case_table_names','plugin_dir',"
+            "'file_key_management_encryption_algorithm',"
             /* Keys and certificates. */
             "'file_key_management_filename','file_key_management_filekey',"
             "'keyring_file_data','keyring_encrypted_file_data') OR "
@@ -68,6 +72,14 @@ int mysql_copy_input_layout(const struct ocf *ocf, struct mysql_conn *conn)
                               "performance_schema.keyring_component_status "
                               "WHERE status_key='Data_file'"))
         add(&text, "keyring_file_data", mysql_conn_text(conn, "path"));
+    if (mysql_conn_exec(conn,
+                        "SELECT GROUP_CONCAT(DISTINCT plugin_library SEPARATOR "
+                        "';') AS list FROM information_schema.plugins WHERE "
+                        "plugin_type IN ('ENCRYPTION','KEYRING','STORAGE "
+                        "ENGINE') OR plugin_name LIKE 'provider%%'"))
+        add(&text,
+            mysql_conn_is_mariadb(conn) ? "plugin_load" : "early_plugin_load",
+            mysql_conn_text(conn, "list"));
     add(&text, "own_file", ocf_text(ocf, MYSQL_CONFIG));
     if (mysql_paths_option(ocf, "init_file", path))
         add(&text, "own_file", path);

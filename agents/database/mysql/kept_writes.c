@@ -7,11 +7,14 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "agents/common/paths.h"
 #include "agents/database/mysql/account.h"
+#include "agents/database/mysql/config.h"
 #include "agents/database/mysql/copy.h"
 #include "agents/database/mysql/group.h"
 #include "agents/database/mysql/gtid_set.h"
 #include "agents/database/mysql/log_files.h"
+#include "agents/database/mysql/param.h"
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/user.h"
 #include "agents/database/report/details.h"
@@ -276,30 +279,43 @@ int mysql_kept_writes_save(const struct mysql_session *session,
 
 /* --- telling the administrator --- */
 
-static void add_command(struct details *details, const char *which,
-                        const char *path)
+static void add_quoted(struct buf *command, const char *text, const char *end)
 {
-    const char *end = basename(path) + strnlen(basename(path), PREFIX_BYTES);
-    struct buf command = {0};
+    buf_printf(command, " '");
+    for (; text < end; text++)
+        buf_printf(command, "%s%c", *text == '\'' ? "'\\'" : "", *text);
+    buf_printf(command, "'");
+}
 
+static void print_for_logs(struct buf *command, const char *which,
+                           const char *path)
+{
     if (strchr(which, '-') == NULL)
-        buf_printf(&command, "mariadb-binlog --start-position=%s", which);
+        buf_printf(command, "mariadb-binlog --start-position=%s", which);
     else if (strcmp(which, "-") != 0)
-        buf_printf(&command, "mysqlbinlog --include-gtids=%s", which);
+        buf_printf(command, "mysqlbinlog --include-gtids=%s", which);
     else
-        buf_printf(&command, "mysqlbinlog");
-    buf_printf(&command, " -v --base64-output=decode-rows '");
-    for (; path < end; path++)
-        buf_printf(&command, "%s%c", *path == '\'' ? "'\\'" : "", *path);
-    buf_printf(&command, "'*");
-    details_add(details, "kept_command", buf_text(&command));
-    buf_free(&command);
+        buf_printf(command, "mysqlbinlog");
+    buf_printf(command, " -v --base64-output=decode-rows");
+    add_quoted(command, path,
+               basename(path) + strnlen(basename(path), PREFIX_BYTES));
+    buf_printf(command, "*");
+}
+
+static void print_for_data(struct buf *command, const struct ocf *ocf,
+                           const char *path)
+{
+    buf_printf(command, "runuser -u %s -- %s browse", ocf_text(ocf, MYSQL_USER),
+               paths_libexec("hotwarm-mariadb-copy"));
+    add_quoted(command, path, path + strlen(path));
+    buf_printf(command, " %s", mysql_config_binary(ocf));
 }
 
 void mysql_kept_writes_describe(struct details *details)
 {
     const struct smallfile_dir data = mysql_paths_data(details->ocf);
     char note[NOTE_BYTES], count[24], which[NOTE_BYTES], path[NOTE_BYTES];
+    struct buf command = {0};
     int fd;
 
     if (!smallfile_read(&data, NOTE, note, sizeof note) ||
@@ -310,6 +326,10 @@ void mysql_kept_writes_describe(struct details *details)
     close(fd);
     details_add(details, "kept_path", path);
     details_add(details, "kept_transactions", count);
-    if (strcmp(which, EXPIRED) != 0)
-        add_command(details, which, path);
+    if (strcmp(which, EXPIRED) == 0)
+        print_for_data(&command, details->ocf, path);
+    else
+        print_for_logs(&command, which, path);
+    details_add(details, "kept_command", buf_text(&command));
+    buf_free(&command);
 }

@@ -7,7 +7,7 @@
  *   file (MariaDB) or their GTIDs (MySQL; "-": too long), and that file.
  *
  *   If the logs no longer have them all, or are encrypted, the replaced data stay for good instead, in
- *   .hotwarm-kept/hotwarm-kept-TIME, and the note names that.
+ *   .hotwarm-kept/hotwarm-kept-TIME, and the note names that. The script's `browse` reads them.
  *
  * INVARIANTS (tests/ocf/run-mysql-sites)
  *   The copy does not begin before these names are on the disk.

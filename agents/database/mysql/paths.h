@@ -26,7 +26,7 @@
  *   tail-GTID        tail            writes that were cut off; always
  *   purged           import          digest of gtid_purged, line end, GTIDs in no log; always
  *   executed         import          UUID, digest (gtid_set.h), line end, all GTIDs; always
- *   layout           copy_input      lines of VARIABLE VALUE; until the script takes it over
+ *   layout           copy_input      lines of VARIABLE VALUE; until the script takes it over; always in unique data
  *   options          copy_input      the configuration of the server that clones; until `clone`
  *   statements       copy_input      what that server runs; until `clone`
  *   command          copy            copy_command, which supplies the data; until `receive`
