@@ -305,10 +305,14 @@ static void print_for_logs(struct buf *command, const char *which,
 static void print_for_data(struct buf *command, const struct ocf *ocf,
                            const char *path)
 {
-    buf_printf(command, "runuser -u %s -- %s browse", ocf_text(ocf, MYSQL_USER),
-               paths_libexec("hotwarm-mariadb-copy"));
+    const char *user = ocf_text(ocf, MYSQL_USER),
+               *binary = mysql_config_binary(ocf);
+
+    buf_printf(command, "runuser -u");
+    add_quoted(command, user, user + strlen(user));
+    buf_printf(command, " -- %s browse", paths_libexec("hotwarm-mariadb-copy"));
     add_quoted(command, path, path + strlen(path));
-    buf_printf(command, " %s", mysql_config_binary(ocf));
+    add_quoted(command, binary, binary + strlen(binary));
 }
 
 void mysql_kept_writes_describe(struct details *details)
