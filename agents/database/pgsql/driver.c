@@ -427,7 +427,8 @@ static int fetch(void *context, const char *node, const struct position *until)
             return demote(session);
         if (ocf_now_ms() - checked_ms > 1000) {
             checked_ms = ocf_now_ms();
-            if (!pgsql_receiver_admit(session, node, &now) ||
+            if (pgsql_receiver_admit(session, node, &now) !=
+                    PGSQL_RECEIVER_NO_CONFLICT ||
                 pgsql_receiver_is_refused(session, node, false, "", &now, 0,
                                           trouble))
                 rc = ENODATA;

@@ -198,8 +198,9 @@ static enum pgsql_receiver_origin compare_timeline(
 }
 
 /* The standby may have received later timelines than it has replayed. */
-bool pgsql_receiver_admit(const struct pgsql_session *session,
-                          const char *source, const struct position *replayed)
+enum pgsql_receiver_admission pgsql_receiver_admit(
+    const struct pgsql_session *session, const char *source,
+    const struct position *replayed)
 {
     const uint64_t until_ms =
         budget_within_ms(session->database, BUDGET_LAST, QUERY_MS);
@@ -209,10 +210,10 @@ bool pgsql_receiver_admit(const struct pgsql_session *session,
     char trouble[DRIVER_TROUBLE_BYTES];
     enum pgsql_receiver_origin origin;
     struct pgsql_libpq *conn;
-    unsigned newest;
+    unsigned first, timeline, newest;
 
     if (tenure == 0)
-        return true;
+        return PGSQL_RECEIVER_NO_CONFLICT;
     conn = connect_to(session, source, &origin, trouble);
     newest = newest_timeline(&session->paths);
     /* A leader may still get other data before it opens. One that has offered them stays closed. */
@@ -220,13 +221,17 @@ bool pgsql_receiver_admit(const struct pgsql_session *session,
         (session->site != SITE_TAKING && is_in_recovery(conn)) ||
         *pgsql_libpq_error(conn) != '\0')
         origin = PGSQL_RECEIVER_UNKNOWN;
-    for (unsigned timeline = replayed != NULL ? timeline_of(replayed) : newest;
-         origin == PGSQL_RECEIVER_SAME && timeline <= newest; timeline++)
+    first = replayed != NULL ? timeline_of(replayed) : newest;
+    for (timeline = first; origin == PGSQL_RECEIVER_SAME && timeline <= newest;
+         timeline++)
         origin = compare_timeline(&session->paths, conn, timeline);
     pgsql_libpq_close(conn);
     if (origin == PGSQL_RECEIVER_SAME)
         link_admit(session->ocf, tenure, until_ms);
-    return origin != PGSQL_RECEIVER_OTHER;
+    if (origin != PGSQL_RECEIVER_OTHER)
+        return PGSQL_RECEIVER_NO_CONFLICT;
+    return timeline > first + 1 ? PGSQL_RECEIVER_LATER_CONFLICT
+                                : PGSQL_RECEIVER_REPLAYED_CONFLICT;
 }
 
 /* --- querying the standby --- */
@@ -361,6 +366,7 @@ int pgsql_receiver_status(struct pgsql_session *session,
                           struct driver_status *status)
 {
     char wanted[PGSQL_SESSION_CONNINFO_BYTES], address[NODES_NAME_BYTES];
+    enum pgsql_receiver_admission admission;
     struct sample now;
     uint64_t replayed;
 
@@ -373,8 +379,11 @@ int pgsql_receiver_status(struct pgsql_session *session,
         return 0;
     replayed = now.replayed;
     /* `follow` removes the history files of timelines that have not been replayed. */
-    if (!pgsql_receiver_admit(session, status->source, &status->position)) {
-        status->stopped = true;
+    admission =
+        pgsql_receiver_admit(session, status->source, &status->position);
+    if (admission != PGSQL_RECEIVER_NO_CONFLICT) {
+        status->refused = admission == PGSQL_RECEIVER_REPLAYED_CONFLICT;
+        status->stopped = !status->refused;
         snprintf(status->trouble, sizeof status->trouble,
                  SITE_NODE " does not continue this node's timeline");
         return 0;

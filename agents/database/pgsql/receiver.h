@@ -29,11 +29,19 @@ enum pgsql_receiver_origin pgsql_receiver_origin(
     const struct pgsql_session *session, const char *source,
     char trouble[DRIVER_TROUBLE_BYTES]);
 
+/* A conflict: the source has another history file for one of the standby's timelines, or none. */
+enum pgsql_receiver_admission {
+    PGSQL_RECEIVER_NO_CONFLICT,
+    PGSQL_RECEIVER_REPLAYED_CONFLICT,
+    PGSQL_RECEIVER_LATER_CONFLICT /* in one that it has only received */
+};
+
 /* If `source` is the other site, and has a new primary: lets the WAL receiver through to that, unless their
- * timelines differ (site.h). `replayed` may be NULL after a demotion, or if the standby is unready. False:
- * they differ. A source that cannot be asked is left to the next call. */
-bool pgsql_receiver_admit(const struct pgsql_session *session,
-                          const char *source, const struct position *replayed);
+ * timelines differ (site.h). `replayed` may be NULL after a demotion, or if the standby is unready.
+ * A source that cannot be asked is left to the next call. */
+enum pgsql_receiver_admission pgsql_receiver_admit(
+    const struct pgsql_session *session, const char *source,
+    const struct position *replayed);
 
 /* Whether `source` refuses to stream from this position, with that slot or "". Given the size of a
  * `segment`, it requests WAL from the start of one, like the WAL receiver. `trouble` gets the source's

@@ -29,7 +29,7 @@ bool pgsql_site_set_restore_command(struct pgsql_session *session)
     if (!link_is_set(session->ocf))
         return pgsql_session_set(session, "restore_command", given);
     add_word(&command, paths_libexec("hotwarm-postgresql"));
-    buf_printf(&command, " restore_wal \"$PWD\" %%f %%p ");
+    buf_printf(&command, " restore_wal \"$PWD\" %%f %%p %%r ");
     add_word(&command, given);
     good = pgsql_session_set(session, "restore_command", buf_text(&command));
     buf_free(&command);

@@ -10,7 +10,8 @@
  *   way in, so restore_command runs within a script that compares them too.
  *
  * INVARIANTS (tests/ocf/run-pgsql-sites)
- *   No node receives another timeline of the same number over its own.
+ *   A relay does not stream another timeline of the same number over its own. No node restores one, once it
+ *   has seen the archive's history file.
  *   The other site acknowledges no commit, whatever its nodes are called.
  *   Only a move to the other site makes a shutdown wait for it.
  */

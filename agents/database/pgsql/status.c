@@ -140,7 +140,8 @@ static int read_unready(const struct pgsql_session *session,
     status->truncated = true;
     if (*conninfo != '\0')
         pgsql_session_source_node(session, conninfo, status->source);
-    status->refused = !pgsql_receiver_admit(session, status->source, NULL);
+    status->refused = pgsql_receiver_admit(session, status->source, NULL) !=
+                      PGSQL_RECEIVER_NO_CONFLICT;
     snprintf(status->trouble, sizeof status->trouble, PGSQL_UNREADY_TROUBLE);
     return 0;
 }
