@@ -45,11 +45,14 @@ static struct {
 static const struct library_function functions[] = {
     FUNCTIONS(LIBRARY_FUNCTION){0}};
 
+static const char UNDEFINED_FILE[] = "58P01";
+
 struct pgsql_libpq {
     PGconn *pq;
     PGresult *result;
     uint64_t deadline_ms;
     bool rejected; /* with ERROR; a server that is stopping sends FATAL */
+    bool lacks_file;
     char error[PGSQL_CONN_WHY_BYTES];
 };
 
@@ -191,6 +194,7 @@ static bool read_results(struct pgsql_libpq *conn)
         ExecStatusType status = library.PQresultStatus(result);
         const char *severity =
             library.PQresultErrorField(result, PG_DIAG_SEVERITY_NONLOCALIZED);
+        const char *code = library.PQresultErrorField(result, PG_DIAG_SQLSTATE);
 
         if (status == PGRES_TUPLES_OK) {
             library.PQclear(conn->result);
@@ -200,6 +204,8 @@ static bool read_results(struct pgsql_libpq *conn)
         set_error(conn, library.PQresultErrorMessage(result));
         if (severity != NULL && strcmp(severity, "ERROR") == 0)
             conn->rejected = true;
+        if (code != NULL && strcmp(code, UNDEFINED_FILE) == 0)
+            conn->lacks_file = true;
         library.PQclear(result);
         if (status == PGRES_COPY_BOTH || status == PGRES_COPY_OUT ||
             status == PGRES_COPY_IN)
@@ -227,6 +233,11 @@ const char *pgsql_libpq_history(struct pgsql_libpq *conn, unsigned timeline)
 
     snprintf(command, sizeof command, "TIMELINE_HISTORY %u", timeline);
     return run(conn, command) ? library.PQgetvalue(conn->result, 0, 1) : NULL;
+}
+
+bool pgsql_libpq_lacks_file(const struct pgsql_libpq *conn)
+{
+    return conn->lacks_file;
 }
 
 /* A WAL sender sends a message at once, even if it has no new WAL. If the requested segment

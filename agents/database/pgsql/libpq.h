@@ -27,6 +27,9 @@ const char *pgsql_libpq_value(struct pgsql_libpq *conn, const char *command);
 /* The same for the server's history file of that timeline. */
 const char *pgsql_libpq_history(struct pgsql_libpq *conn, unsigned timeline);
 
+/* Whether a command has failed because a file does not exist on the server. */
+bool pgsql_libpq_lacks_file(const struct pgsql_libpq *conn);
+
 /* False if the server rejects START_REPLICATION at that position with that slot ("" for
  * none); true also if it does not answer, or after an earlier error. Then call only _error and _close. */
 bool pgsql_libpq_can_stream(struct pgsql_libpq *conn, const char *slot,

@@ -185,8 +185,7 @@ static enum pgsql_receiver_origin compare_timeline(
     if (timeline == 1 || !pgsql_paths_has(paths, name))
         return PGSQL_RECEIVER_SAME;
     history = pgsql_libpq_history(conn, timeline);
-    /* The error names a file that the source lacks, in any language. */
-    if (history == NULL && strstr(pgsql_libpq_error(conn), name) != NULL)
+    if (pgsql_libpq_lacks_file(conn))
         return PGSQL_RECEIVER_OTHER;
     if (history == NULL ||
         !smallfile_read(&paths->dir, name, text, sizeof text) ||

@@ -11,7 +11,7 @@
  *
  * INVARIANTS (tests/ocf/run-pgsql-sites)
  *   A relay does not stream another timeline of the same number over its own. No node restores one, once it
- *   has seen the archive's history file.
+ *   has seen that the archive's history file differs.
  *   The other site acknowledges no commit, whatever its nodes are called.
  *   Only a move to the other site makes a shutdown wait for it.
  */

@@ -42,15 +42,16 @@ static int tend_before(struct pgsql_session *session)
 }
 
 /* A standby gets its source without restore_command while it accepts no queries, or its WAL is
- * repaired. One from before the second site is not wrapped. Returns whether it has now got the command. */
+ * repaired. It is wrapped only with a second site. Returns whether it has now got the command. */
 static bool resume_restoring(struct pgsql_session *session)
 {
     return ocf_given(session->ocf, PGSQL_RESTORE) &&
            PGSQL_CONN_HOLDS(session->conn,
                             "current_setting('restore_command') !~ '%s' AND "
                             "current_setting('primary_conninfo') <> ''",
-                            link_is_set(session->ocf) ? PGSQL_SITE_RESTORE
-                                                      : ".") &&
+                            link_is_set(session->ocf)
+                                ? PGSQL_SITE_RESTORE
+                                : "^(?!.*" PGSQL_SITE_RESTORE ").") &&
            pgsql_site_set_restore_command(session) &&
            pgsql_session_reload(session);
 }
