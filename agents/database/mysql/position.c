@@ -43,7 +43,8 @@ uint64_t mysql_position_hash(uint64_t hash, const char *text, size_t len)
 
 struct gtid {
     struct position_part part;
-    bool newest; /* of its domain */
+    bool newest;  /* of its domain */
+    bool differs; /* two histories have other last numbers for it */
 };
 
 /* With room for both texts. A GTID has at least five characters. */
@@ -171,11 +172,29 @@ bool mysql_position_merge(struct position *position,
     return mysql_position_parse("", both, position);
 }
 
+/* Whether the authors' names mean other writes in the two histories, from list[i] on. That shows in their last
+ * numbers. The newest may differ in one history. So may one more: a copy's state lacks the end of the term in
+ * which it began. */
+static bool is_coincidence(const struct gtid *list, size_t count, size_t i)
+{
+    const size_t domain_len = strcspn(list[i].part.author, "-") + 1;
+    size_t differing = 0;
+
+    for (size_t j = 0; j < count; j++) {
+        if (strncmp(list[i].part.author, list[j].part.author, domain_len) != 0)
+            continue;
+        if (!list[j].differs)
+            return j > i && differing > 2;
+        differing++;
+    }
+    return differing > 2;
+}
+
 bool mysql_position_share(const char *own, const char *theirs,
                           struct position *shared)
 {
-    struct gtid *list = make_list(own, theirs);
-    size_t count = 0, common = 0;
+    struct gtid *list = make_list(own, theirs), *same = make_list(own, "");
+    size_t count = 0, common = 0, kept = 0;
     bool valid = parse_list(own, false, list, &count);
     const size_t own_count = count;
 
@@ -186,14 +205,21 @@ bool mysql_position_share(const char *own, const char *theirs,
         while (j < count &&
                strcmp(list[i].part.author, list[j].part.author) != 0)
             j++;
-        if (j < count)
-            list[common++] =
-                list[list[i].part.last < list[j].part.last ? i : j];
+        if (j == count)
+            continue;
+        list[i].differs = list[j].differs =
+            list[i].part.last != list[j].part.last;
+        list[common++] = list[list[i].part.last < list[j].part.last ? i : j];
     }
     qsort(list, common, sizeof *list, newest_first);
+    for (size_t i = 0; i < common; i++) {
+        if (!is_coincidence(list, common, i))
+            same[kept++] = list[i];
+    }
     *shared = (struct position){0};
-    valid = valid && describe(list, common, shared);
+    valid = valid && describe(same, kept, shared);
     free(list);
+    free(same);
     return valid;
 }
 

@@ -67,7 +67,8 @@ bool mysql_position_merge(struct position *position,
                           const struct position *other);
 
 /* The writes that two values of gtid_binlog_state have in common. Those know more authors than a position.
- * False as for mysql_position_parse. */
+ * Every database has the same authors, so those whose last numbers show them to be another database's do not
+ * count. False as for mysql_position_parse. */
 bool mysql_position_share(const char *own, const char *theirs,
                           struct position *shared);
 

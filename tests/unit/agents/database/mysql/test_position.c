@@ -298,6 +298,33 @@ static void fork_is_found_among_many_authors(void **state)
     assert_false(mysql_position_share(own, "0-1", &shared));
 }
 
+static const char *shared_head(const char *own, const char *theirs)
+{
+    static char gtid[MYSQL_GTID_BYTES];
+    struct position shared;
+
+    assert_true(mysql_position_share(own, theirs, &shared));
+    mysql_position_newest(&shared, gtid);
+    return gtid;
+}
+
+static void another_database_shares_nothing(void **state)
+{
+    char theirs[POSITION_TEXT_BYTES];
+
+    (void)state;
+    print_terms(theirs, 9, "1-1-6");
+    assert_string_equal(shared_head("0-1-3,0-2-5,0-3-8", theirs), "");
+    /* A clone that has had terms of its own. */
+    assert_string_equal(
+        shared_head("0-1-10,0-2-20,0-3-21,0-4-22,0-5-23,1-1-6", theirs),
+        "0-2-20,1-1-6");
+    /* Copies during which a term has ended. */
+    assert_string_equal(shared_head("0-1-10,0-2-15,0-3-25", theirs), "0-3-25");
+    assert_string_equal(
+        shared_head("0-1-5,0-2-15,0-3-25,0-4-40,0-5-45", theirs), "0-5-45");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -305,6 +332,7 @@ int main(void)
         cmocka_unit_test(refused),
         cmocka_unit_test(domains),
         cmocka_unit_test(fork_is_found_among_many_authors),
+        cmocka_unit_test(another_database_shares_nothing),
         cmocka_unit_test(sets_of_older_agents),
         cmocka_unit_test(sets_are_compared_whole),
         cmocka_unit_test(sets_too_long_for_a_position),
