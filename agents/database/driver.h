@@ -220,10 +220,12 @@ struct driver {
     void (*measure)(void *context, const struct position *theirs,
                     struct site_lag *lag);
 
-    /* At a standby site, if positions may have forgotten the answer: asks the server of `node` for all of
-     * its history. 0: it has every write of this one, which may be replicating. ENODATA: it lacks some.
-     * Otherwise that is not known. It changes nothing, and sets no reason. NULL: the positions decide. */
-    int (*is_behind)(void *context, const char *node);
+    /* At a standby site, if the positions `own` and `theirs` may have forgotten the answer: asks the server of
+     * `node` for all of its history. 0: it has every write of this one, which may be replicating. ENODATA: it
+     * lacks some. Otherwise that is not known. It changes nothing, and sets no reason. NULL only if the
+     * driver has no second site. */
+    int (*is_behind)(void *context, const char *node,
+                     const struct position *own, const struct position *theirs);
 
     /* As `drain`, for a move to the other site. True: the server has stopped serving, and *last
      * includes all its commits. Either way, `demote` is called next. May be NULL. */

@@ -184,10 +184,12 @@ static int fetch(void *context, const char *name, const struct position *until)
     return 0;
 }
 
-static int is_behind(void *context, const char *name)
+static int is_behind(void *context, const char *name,
+                     const struct position *own, const struct position *theirs)
 {
     const struct site_node *source;
 
+    (void)own, (void)theirs;
     if (!model_others(context) ||
         (source = site_servers_find(context, name)) == NULL)
         return 1;

@@ -533,9 +533,11 @@ static void outlast_authors(struct site *active)
     }
 }
 
-static int never_answer(void *context, const char *name)
+static int never_answer(void *context, const char *name,
+                        const struct position *own,
+                        const struct position *theirs)
 {
-    (void)context, (void)name;
+    (void)context, (void)name, (void)own, (void)theirs;
     return 1;
 }
 
@@ -579,10 +581,10 @@ static void miss_authors(struct site *active)
         if (world.told_id <= before)
             model_breaks("the active site does not serve during a cut");
     }
-    if (model.driver.is_behind != NULL && model_chance(2) == 0)
+    if (model_chance(2) == 0)
         doubt_histories(standby, promoted(active));
     become_well();
-    if (standby->copies > 0 && model.driver.is_behind != NULL)
+    if (standby->copies > 0)
         model_breaks("a site takes a copy although the log continues its data");
 }
 
@@ -658,8 +660,6 @@ static void run_seed(uint64_t seed)
     memset(&model, 0, sizeof model);
     model.random = seed * 0x9E3779B97F4A7C15U;
     model.driver = site_servers_driver;
-    if (seed % 3 == 0)
-        model.driver.is_behind = NULL;
     for (unsigned s = 0; s < 2; s++) {
         struct site *site = &world.sites[s];
 

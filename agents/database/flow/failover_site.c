@@ -137,11 +137,12 @@ static enum position_relation verify(const struct failover *failover,
 {
     int rc;
 
-    if (seems == POSITION_AHEAD || failover->driver->is_behind == NULL ||
+    if (seems == POSITION_AHEAD ||
         (own->count < POSITION_FULL && theirs->count < POSITION_FULL) ||
         !position_has_imports(theirs, own))
         return seems;
-    rc = failover->driver->is_behind(failover->driver_context, node);
+    rc = failover->driver->is_behind(failover->driver_context, node, own,
+                                     theirs);
     if (rc == 0)
         return POSITION_BEHIND;
     return rc == ENODATA ? POSITION_DIVERGED : POSITION_AHEAD;

@@ -105,11 +105,14 @@ static int compare(const struct mysql_session *session, const char *donor,
                                     donor);
 }
 
-int mysql_kept_writes_is_behind(void *context, const char *node)
+int mysql_kept_writes_is_behind(void *context, const char *node,
+                                const struct position *own,
+                                const struct position *theirs)
 {
     struct writes writes = {.count = 0};
     int rc = compare(context, node, &writes);
 
+    (void)own, (void)theirs;
     return rc == 0 && writes.count > 0 ? ENODATA : rc;
 }
 

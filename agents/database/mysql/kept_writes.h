@@ -19,7 +19,9 @@
 #include "agents/database/mysql/session.h"
 
 /* `is_behind` of driver.h: whether there are none. */
-int mysql_kept_writes_is_behind(void *context, const char *node);
+int mysql_kept_writes_is_behind(void *context, const char *node,
+                                const struct position *own,
+                                const struct position *theirs);
 
 /* Before a copy. Does nothing except at a standby site. Returns as a driver's functions do. */
 int mysql_kept_writes_save(const struct mysql_session *session,

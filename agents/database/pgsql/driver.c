@@ -6,6 +6,7 @@
 #include "agents/database/pgsql/follow.h"
 #include "agents/database/pgsql/promote.h"
 #include "agents/database/pgsql/rebuild.h"
+#include "agents/database/pgsql/receiver.h"
 #include "agents/database/pgsql/shutdown.h"
 #include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/sync.h"
@@ -25,6 +26,7 @@ const struct driver pgsql_driver = {.monitor = pgsql_upkeep_and_report,
                                     .close_early = pgsql_shutdown_close_early,
                                     .note_site = pgsql_site_note,
                                     .measure = pgsql_site_measure,
+                                    .is_behind = pgsql_receiver_is_behind,
                                     .follow = pgsql_follow,
                                     .follow_successor = pgsql_follow_successor,
                                     .fetch = pgsql_follow_fetch,

@@ -235,6 +235,20 @@ const char *pgsql_libpq_history(struct pgsql_libpq *conn, unsigned timeline)
     return run(conn, command) ? library.PQgetvalue(conn->result, 0, 1) : NULL;
 }
 
+bool pgsql_libpq_identify(struct pgsql_libpq *conn, unsigned *timeline,
+                          uint64_t *lsn)
+{
+    uint32_t high, low;
+
+    if (!run(conn, "IDENTIFY_SYSTEM") ||
+        sscanf(library.PQgetvalue(conn->result, 0, 1), "%u", timeline) != 1 ||
+        sscanf(library.PQgetvalue(conn->result, 0, 2), "%" SCNx32 "/%" SCNx32,
+               &high, &low) != 2)
+        return false;
+    *lsn = (uint64_t)high << 32 | low;
+    return true;
+}
+
 bool pgsql_libpq_lacks_file(const struct pgsql_libpq *conn)
 {
     return conn->lacks_file;

@@ -27,6 +27,10 @@ const char *pgsql_libpq_value(struct pgsql_libpq *conn, const char *command);
 /* The same for the server's history file of that timeline. */
 const char *pgsql_libpq_history(struct pgsql_libpq *conn, unsigned timeline);
 
+/* Asks for the server's timeline, and for how far it can send that. False on failure. */
+bool pgsql_libpq_identify(struct pgsql_libpq *conn, unsigned *timeline,
+                          uint64_t *lsn);
+
 /* Whether a command has failed because a file does not exist on the server. */
 bool pgsql_libpq_lacks_file(const struct pgsql_libpq *conn);
 

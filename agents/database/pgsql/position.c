@@ -14,8 +14,9 @@ static bool add(struct position *position, const char *origin,
     return len < (int)sizeof author && position_add(position, author, lsn);
 }
 
-bool pgsql_position_parse(const char *origin, unsigned timeline, uint64_t lsn,
-                          const char *text, struct position *position)
+/* If the history has the earlier timeline `until`, the position ends with that. */
+static bool parse(const char *origin, unsigned timeline, uint64_t lsn,
+                  const char *text, unsigned until, struct position *position)
 {
     char birth[24] = "0";
     struct position read = {0};
@@ -37,6 +38,10 @@ bool pgsql_position_parse(const char *origin, unsigned timeline, uint64_t lsn,
         uint64_t fork = (uint64_t)high << 32 | low;
         if (!add(&read, origin, parent, birth, fork))
             return false;
+        if (parent == until) {
+            *position = read;
+            return true;
+        }
         if (term > 0 && fork >= from)
             snprintf(birth, sizeof birth, "t%" PRIu64, term);
         else
@@ -49,6 +54,25 @@ bool pgsql_position_parse(const char *origin, unsigned timeline, uint64_t lsn,
         return false;
     *position = read;
     return true;
+}
+
+bool pgsql_position_parse(const char *origin, unsigned timeline, uint64_t lsn,
+                          const char *text, struct position *position)
+{
+    return parse(origin, timeline, lsn, text, 0, position);
+}
+
+bool pgsql_position_is_in_history(const struct position *position,
+                                  unsigned timeline, uint64_t lsn,
+                                  const char *text)
+{
+    char origin[PGSQL_POSITION_ORIGIN_BYTES];
+    struct position history;
+    unsigned own;
+
+    return sscanf(position->parts[0].author, "%16[^-]-%x", origin, &own) == 2 &&
+           parse(origin, timeline, lsn, text, own, &history) &&
+           position_has(&history, position);
 }
 
 void pgsql_position_add_before(struct position *position, const char *before)

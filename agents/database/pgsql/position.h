@@ -47,6 +47,12 @@ enum { PGSQL_POSITION_ORIGIN_BYTES = 17, PGSQL_POSITION_COMMENT_BYTES = 64 };
 bool pgsql_position_parse(const char *origin, unsigned timeline, uint64_t lsn,
                           const char *text, struct position *position);
 
+/* Whether a server of the same origin has all of `position`, however many timelines ago. The other arguments
+ * are that server's, as above. */
+bool pgsql_position_is_in_history(const struct position *position,
+                                  unsigned timeline, uint64_t lsn,
+                                  const char *text);
+
 /* Adds the parts for `before`, the text of hotwarm.before. Ignores any other text. */
 void pgsql_position_add_before(struct position *position, const char *before);
 

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <dirent.h>
+#include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
@@ -143,6 +144,34 @@ bool pgsql_receiver_is_abandoned(const struct pgsql_session *session,
            !pgsql_receiver_is_refused(session, source, true, "", replayed,
                                       segment, trouble) &&
            trouble[0] == '\0';
+}
+
+/* An author names one history, so positions that meet are right. */
+int pgsql_receiver_is_behind(void *context, const char *node,
+                             const struct position *own,
+                             const struct position *theirs)
+{
+    char trouble[DRIVER_TROUBLE_BYTES];
+    enum pgsql_receiver_origin origin;
+    const char *history = NULL;
+    struct pgsql_libpq *conn;
+    unsigned timeline;
+    uint64_t lsn;
+    int rc = 1;
+
+    if (position_has(theirs, own))
+        return 0;
+    conn = connect_to(context, node, &origin, trouble);
+    if (conn == NULL)
+        return origin == PGSQL_RECEIVER_OTHER ? ENODATA : 1;
+    if (pgsql_libpq_identify(conn, &timeline, &lsn))
+        history = timeline > 1 ? pgsql_libpq_history(conn, timeline) : "";
+    if (history != NULL)
+        rc = pgsql_position_is_in_history(own, timeline, lsn, history)
+                 ? 0
+                 : ENODATA;
+    pgsql_libpq_close(conn);
+    return rc;
 }
 
 /* --- admitting the other site --- */

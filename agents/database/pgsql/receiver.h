@@ -29,6 +29,11 @@ enum pgsql_receiver_origin pgsql_receiver_origin(
     const struct pgsql_session *session, const char *source,
     char trouble[DRIVER_TROUBLE_BYTES]);
 
+/* `is_behind` of driver.h. `context` is a struct pgsql_session. */
+int pgsql_receiver_is_behind(void *context, const char *node,
+                             const struct position *own,
+                             const struct position *theirs);
+
 /* A conflict: the source has another history file for one of the standby's timelines, or none. */
 enum pgsql_receiver_admission {
     PGSQL_RECEIVER_NO_CONFLICT,

@@ -112,6 +112,36 @@ static void the_fork_of_diverged_data_is_found(void **state)
     assert_int_equal(fork_of(2, "# hotwarm 9\n1\t0/10\tx\n", now).timeline, 0);
 }
 
+/* Timeline N was begun in term N, and ends at 16 * N. */
+static void print_history(char *text, unsigned timeline)
+{
+    text[0] = '\0';
+    for (unsigned i = 1; i < timeline; i++)
+        text += sprintf(text, "# hotwarm %u\n%u\t0/%X0\tx\n", i + 1, i, i);
+}
+
+static bool is_in_history(const char *position, unsigned timeline)
+{
+    struct position own;
+    char text[2048];
+
+    print_history(text, timeline);
+    assert_true(position_parse(position, &own));
+    return pgsql_position_is_in_history(&own, timeline, 1000, text);
+}
+
+static void a_history_reaches_further_back_than_a_position(void **state)
+{
+    (void)state;
+    assert_true(is_in_history(ORIGIN "-1-0:16", 40));
+    assert_true(is_in_history(ORIGIN "-3-t3:48", 40));
+    assert_false(is_in_history(ORIGIN "-3-t3:49", 40));
+    assert_false(is_in_history(ORIGIN "-3-t4:48", 40));
+    assert_true(is_in_history(ORIGIN "-40-t64:1000", 64));
+    assert_false(is_in_history(ORIGIN "-40-t64:1001", 64));
+    assert_false(is_in_history(ORIGIN "-40-t64:1", 3));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -122,6 +152,7 @@ int main(void)
         cmocka_unit_test(a_malformed_history_is_refused),
         cmocka_unit_test(the_same_number_twice_is_two_histories),
         cmocka_unit_test(the_fork_of_diverged_data_is_found),
+        cmocka_unit_test(a_history_reaches_further_back_than_a_position),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
