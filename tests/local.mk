@@ -75,6 +75,7 @@ tests_database_model_SOURCES = \
 tests_database_model_LDADD = $(agent_libs)
 check_PROGRAMS += tests/database/sites
 tests_database_sites_SOURCES = tests/database/sites.c \
+	tests/database/site_model.c tests/database/site_model.h \
 	tests/database/site_servers.c tests/database/site_servers.h
 tests_database_sites_LDADD = $(agent_libs)
 database_tests = tests/database/run-model

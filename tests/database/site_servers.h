@@ -1,4 +1,4 @@
-/* site_servers: the database servers of two sites, for sites.c.
+/* site_servers: the database servers of two sites, for site_model.h.
  *
  * WHAT
  *   Both sites call their nodes n1, n2 and n3. A standby whose source has another history gets
@@ -78,7 +78,7 @@ bool site_servers_has_told(const struct site_node *node);
 void site_servers_work(struct site_node *node);
 void site_servers_isolate(struct site_node *node);
 
-/* --- of sites.c --- */
+/* --- of site_model.c --- */
 
 unsigned model_chance(unsigned below);
 void model_breaks(const char *law);
