@@ -126,9 +126,9 @@ bool failover_site_call(struct failover *failover)
 
 /* --- comparing with a source --- */
 
-/* Corrects `seems`, the relation of `own` to `theirs`, which is a position of `node`. A full position may have
- * forgotten where two histories meet, or where they part, so the servers are asked. Until they answer, this one
- * counts as ahead: it neither begins to follow nor takes a copy. */
+/* Corrects `seems`, the relation of `own` to `theirs`, which `node` has had or is thought to have. A full
+ * position may have forgotten where two histories meet, or where they part, so the servers are asked. Until they
+ * answer, this one counts as ahead: it neither begins to follow nor takes a copy. */
 static enum position_relation verify(const struct failover *failover,
                                      const char *node,
                                      const struct position *own,

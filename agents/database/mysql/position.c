@@ -173,21 +173,22 @@ bool mysql_position_merge(struct position *position,
 }
 
 /* Whether the authors' names mean other writes in the two histories, from list[i] on. That shows in their last
- * numbers. The newest may differ in one history. So may one more: a copy's state lacks the end of the term in
- * which it began. */
+ * numbers. The newest may differ within one history. So may one more for each server: a copy's state lacks the
+ * end of the term in which it began. */
 static bool is_coincidence(const struct gtid *list, size_t count, size_t i)
 {
     const size_t domain_len = strcspn(list[i].part.author, "-") + 1;
+    const size_t tolerated = 3;
     size_t differing = 0;
 
     for (size_t j = 0; j < count; j++) {
         if (strncmp(list[i].part.author, list[j].part.author, domain_len) != 0)
             continue;
         if (!list[j].differs)
-            return j > i && differing > 2;
+            return j > i && differing > tolerated;
         differing++;
     }
-    return differing > 2;
+    return differing > tolerated;
 }
 
 bool mysql_position_share(const char *own, const char *theirs,

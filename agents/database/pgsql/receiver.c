@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <syslog.h>
 
 #include "agents/common/as_user.h"
 #include "agents/database/pgsql/libpq.h"
@@ -151,6 +152,7 @@ int pgsql_receiver_is_behind(void *context, const char *node,
                              const struct position *own,
                              const struct position *theirs)
 {
+    const struct pgsql_session *session = context;
     char trouble[DRIVER_TROUBLE_BYTES];
     enum pgsql_receiver_origin origin;
     const char *history = NULL;
@@ -161,15 +163,19 @@ int pgsql_receiver_is_behind(void *context, const char *node,
 
     if (position_has(theirs, own))
         return 0;
-    conn = connect_to(context, node, &origin, trouble);
-    if (conn == NULL)
-        return origin == PGSQL_RECEIVER_OTHER ? ENODATA : 1;
-    if (pgsql_libpq_identify(conn, &timeline, &lsn))
+    conn = connect_to(session, node, &origin, trouble);
+    if (origin == PGSQL_RECEIVER_OTHER)
+        return ENODATA;
+    if (conn != NULL && pgsql_libpq_identify(conn, &timeline, &lsn))
         history = timeline > 1 ? pgsql_libpq_history(conn, timeline) : "";
     if (history != NULL)
         rc = pgsql_position_is_in_history(own, timeline, lsn, history)
                  ? 0
                  : ENODATA;
+    else
+        ocf_log(session->ocf, LOG_WARNING,
+                "cannot compare the timelines with those of %s: %s", node,
+                conn != NULL ? pgsql_libpq_error(conn) : trouble);
     pgsql_libpq_close(conn);
     return rc;
 }

@@ -314,13 +314,13 @@ static void another_database_shares_nothing(void **state)
 
     (void)state;
     print_terms(theirs, 9, "1-1-6");
-    assert_string_equal(shared_head("0-1-3,0-2-5,0-3-8", theirs), "");
+    assert_string_equal(shared_head("0-1-3,0-2-5,0-3-8,0-4-9", theirs), "");
     /* A clone that has had terms of its own. */
     assert_string_equal(
-        shared_head("0-1-10,0-2-20,0-3-21,0-4-22,0-5-23,1-1-6", theirs),
+        shared_head("0-1-10,0-2-20,0-3-21,0-4-22,0-5-23,0-6-24,1-1-6", theirs),
         "0-2-20,1-1-6");
     /* Copies during which a term has ended. */
-    assert_string_equal(shared_head("0-1-10,0-2-15,0-3-25", theirs), "0-3-25");
+    assert_string_equal(shared_head("0-1-5,0-2-15,0-3-25", theirs), "0-3-25");
     assert_string_equal(
         shared_head("0-1-5,0-2-15,0-3-25,0-4-40,0-5-45", theirs), "0-5-45");
 }
