@@ -1,6 +1,7 @@
 #include "agents/database/pgsql/describe.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "agents/common/argv.h"
 #include "agents/common/launch.h"
@@ -11,6 +12,7 @@
 #include "agents/database/pgsql/session.h"
 #include "agents/database/pgsql/slot_list.h"
 #include "agents/database/pgsql/slots.h"
+#include "agents/database/pgsql/standby_settings.h"
 #include "agents/database/pgsql/start.h"
 
 /* They belong to a node or a role, or are computed. */
@@ -49,22 +51,26 @@ static const char *const plain_settings[] = {
 
 /* Reading pg_file_settings makes this backend set pending_restart, also without a reload. It
  * does that even for what the command line overrides. Of those, only the limits that the start
- * has raised for a standby can still take effect. The agent's least max_wal_senders hides a
- * higher value in the files from the server. */
+ * has raised can still take effect. The agent's least max_wal_senders hides a higher value in the
+ * files from the server.
+ *
+ * `configured` is the value of the options or else the files, as it is spelled there. */
 static const char all_settings[] =
-    "SELECT s.name, current_setting(s.name) AS value, (vartype <> "
-    "'string')::int AS plain, (source IN ('client', 'session', 'user', "
-    "'database', 'database user'))::int AS session, (pending_restart AND "
-    "(source NOT IN ('command line', 'override') OR s.name ~ "
-    "'^max_(connections|"
-    "worker_processes|prepared_transactions|locks_per_transaction)$' OR s.name "
-    "= 'max_wal_senders' AND setting <> '20') OR s.name = 'max_wal_senders' "
-    "AND setting = '20' AND (SELECT f.setting ~ "
-    "'^(2[1-9]|[3-9][0-9]|[0-9]{3,})$' "
-    "FROM pg_file_settings f WHERE lower(f.name) = 'max_wal_senders' "
-    "AND " PGSQL_PATHS_NOT_REPEATED
-    " ORDER BY seqno DESC LIMIT 1) IS TRUE)::int AS pending FROM "
-    "pg_settings s ORDER BY 1";
+    "WITH f AS (SELECT DISTINCT ON (1) lower(name) AS name, setting AS given "
+    "FROM pg_file_settings WHERE " PGSQL_PATHS_NOT_REPEATED " OR "
+    "name <> 'max_wal_senders' "
+    "ORDER BY 1, " PGSQL_PATHS_NOT_REPEATED ", seqno DESC) "
+    "SELECT name, current_setting(name) AS value, "
+    "coalesce(given, boot_val) AS configured, passed_limit::int, "
+    "(vartype <> 'string')::int AS plain, (source IN ('client', 'session', "
+    "'user', 'database', 'database user'))::int AS session, "
+    "(pending_restart AND (source NOT IN ('command line', 'override') "
+    "OR passed_limit) OR name = 'max_wal_senders' AND setting = '20' "
+    "AND given ~ '^(2[1-9]|[3-9][0-9]|[0-9]{3,})$' "
+    ")::int AS pending FROM pg_settings LEFT JOIN f USING (name), "
+    "LATERAL (SELECT source = 'command line' "
+    "AND name ~ " PGSQL_STANDBY_SETTINGS_LIMITS " AND (name, setting) <> "
+    "('max_wal_senders', '20')) l (passed_limit) ORDER BY 1";
 
 /* A change that waits for a restart is listed as an error too. The flag of an earlier change
  * stays when the value becomes invalid. */
@@ -147,10 +153,43 @@ static void add_invalid_tls(const struct pgsql_session *session,
     settings_add_invalid(settings, place);
 }
 
+/* A standby starts with the higher one of its own limit and its primary's. */
+static bool would_limit_change(const struct pgsql_session *session,
+                               const char *name)
+{
+    const struct pgsql_conn *conn = session->conn;
+    const long running = strtol(pgsql_conn_text(conn, "value"), NULL, 0),
+               own = strtol(pgsql_conn_text(conn, "configured"), NULL, 0);
+
+    return own > running ||
+           (own < running &&
+            !pgsql_standby_settings_need(&session->paths, name, running));
+}
+
+/* The current row of all_settings. `held`: it is a standby that was started with a raised limit. */
+static void add_setting(const struct pgsql_session *session, bool held,
+                        struct settings *settings)
+{
+    const struct pgsql_conn *conn = session->conn;
+    const char *name = pgsql_conn_text(conn, "name");
+    const bool of_session = pgsql_conn_number(conn, "session") == 1,
+               raised = held && pgsql_conn_number(conn, "passed_limit") == 1;
+
+    if (raised ? would_limit_change(session, name)
+               : pgsql_conn_number(conn, "pending") == 1)
+        settings_add_pending(settings, name);
+    if (!of_session && !settings_match(own_settings, name))
+        settings_add(settings, name, pgsql_conn_text(conn, "value"),
+                     pgsql_conn_number(conn, "plain") == 1 ||
+                         settings_match(plain_settings, name));
+}
+
 static void add_settings(struct pgsql_session *session,
                          struct settings *settings)
 {
     struct pgsql_conn *conn = session->conn;
+    const bool held = pgsql_paths_has(&session->paths, PGSQL_FILE("held")) &&
+                      !pgsql_start_is_primary(&session->paths);
 
     if (!pgsql_conn_query(
             conn, "SELECT count(error) AS errors FROM pg_file_settings"))
@@ -168,17 +207,8 @@ static void add_settings(struct pgsql_session *session,
     if (!pgsql_conn_query(conn, "RESET statement_timeout"))
         return;
     for (bool more = pgsql_conn_query(conn, "%s", all_settings); more;
-         more = pgsql_conn_next(conn)) {
-        const char *name = pgsql_conn_text(conn, "name");
-
-        if (pgsql_conn_number(conn, "pending") == 1)
-            settings_add_pending(settings, name);
-        if (pgsql_conn_number(conn, "session") == 0 &&
-            !settings_match(own_settings, name))
-            settings_add(settings, name, pgsql_conn_text(conn, "value"),
-                         pgsql_conn_number(conn, "plain") == 1 ||
-                             settings_match(plain_settings, name));
-    }
+         more = pgsql_conn_next(conn))
+        add_setting(session, held, settings);
 }
 
 static void add_statements(struct pgsql_conn *conn, struct details *details)

@@ -1,5 +1,6 @@
 #include "agents/database/pgsql/standby_settings.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <syslog.h>
@@ -87,8 +88,22 @@ bool pgsql_standby_settings_are_outgrown(const struct pgsql_session *session)
     return pgsql_conn_query(
                session->conn,
                "SELECT string_agg(name || '=' || setting, ' ') AS limits FROM "
-               "pg_settings WHERE name ~ '^max_(connections|worker_processes|"
-               "wal_senders|prepared_transactions|locks_per_transaction)$'") &&
+               "pg_settings WHERE name ~ " PGSQL_STANDBY_SETTINGS_LIMITS) &&
            pgsql_script_ask(&session->paths, "is_outgrown",
                             pgsql_conn_text(session->conn, "limits"), &launch);
+}
+
+/* The script wants every limit, and takes the first value of each. */
+bool pgsql_standby_settings_need(const struct pgsql_paths *paths,
+                                 const char *name, long value)
+{
+    struct launch launch;
+    char limits[256];
+
+    snprintf(limits, sizeof limits,
+             "%s=%ld max_connections=%d max_worker_processes=%d "
+             "max_wal_senders=%d max_prepared_transactions=%d "
+             "max_locks_per_transaction=%d",
+             name, value - 1, INT_MAX, INT_MAX, INT_MAX, INT_MAX, INT_MAX);
+    return pgsql_script_ask(paths, "is_outgrown", limits, &launch);
 }

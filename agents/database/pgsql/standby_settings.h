@@ -26,6 +26,11 @@
 
 #include "agents/database/pgsql/session.h"
 
+/* SQL for a pattern that matches the names of the limits. */
+#define PGSQL_STANDBY_SETTINGS_LIMITS                                          \
+    "'^max_(connections|worker_processes|wal_senders|prepared_transactions|"   \
+    "locks_per_transaction)$'"
+
 /* Overrides wal_init_zero until the next monitor. The server must then reload. */
 void pgsql_standby_settings_join(struct pgsql_session *session);
 
@@ -36,5 +41,9 @@ bool pgsql_standby_settings_apply(struct pgsql_session *session, bool standby);
 /* For a standby whose replay is paused: whether its primary has higher limits. Resuming the
  * replay would then shut the server down. */
 bool pgsql_standby_settings_are_outgrown(const struct pgsql_session *session);
+
+/* Whether a standby's start would raise the limit `name` to `value` or more. Sends no query. */
+bool pgsql_standby_settings_need(const struct pgsql_paths *paths,
+                                 const char *name, long value);
 
 #endif
