@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "agents/common/argv.h"
 #include "agents/common/launch.h"
@@ -9,6 +10,7 @@
 #include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/full_disk.h"
 #include "agents/database/pgsql/hba.h"
+#include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/session.h"
 #include "agents/database/pgsql/slot_list.h"
 #include "agents/database/pgsql/slots.h"
@@ -51,14 +53,14 @@ static const char *const plain_settings[] = {
 
 /* Reading pg_file_settings makes this backend set pending_restart, also without a reload. It
  * does that even for what the command line overrides. Of those, only the limits that the start
- * has raised can still take effect. The agent's least max_wal_senders hides a higher value in the
- * files from the server.
+ * has raised can still take effect. The agent's least max_wal_senders and its default
+ * wal_keep_size hide a later value in the files from the server.
  *
  * `configured` is the value of the options or else the files, as it is spelled there. */
 static const char all_settings[] =
     "WITH f AS (SELECT DISTINCT ON (1) lower(name) AS name, setting AS given "
     "FROM pg_file_settings WHERE " PGSQL_PATHS_NOT_REPEATED " OR "
-    "name <> 'max_wal_senders' "
+    "name NOT IN ('max_wal_senders', 'wal_keep_size') "
     "ORDER BY 1, " PGSQL_PATHS_NOT_REPEATED ", seqno DESC) "
     "SELECT name, current_setting(name) AS value, "
     "coalesce(given, boot_val) AS configured, passed_limit::int, "
@@ -67,6 +69,8 @@ static const char all_settings[] =
     "(pending_restart AND (source NOT IN ('command line', 'override') "
     "OR passed_limit) OR name = 'max_wal_senders' AND setting = '20' "
     "AND given ~ '^(2[1-9]|[3-9][0-9]|[0-9]{3,})$' "
+    "OR name = 'wal_keep_size' AND source = 'command line' "
+    "AND given !~ '^ *(0+ *([kMGT]?B)?|1 *GB|1024 *(MB)?) *$'"
     ")::int AS pending FROM pg_settings LEFT JOIN f USING (name), "
     "LATERAL (SELECT source = 'command line' "
     "AND name ~ " PGSQL_STANDBY_SETTINGS_LIMITS " AND (name, setting) <> "
@@ -166,6 +170,16 @@ static bool would_limit_change(const struct pgsql_session *session,
             !pgsql_standby_settings_need(&session->paths, name, running));
 }
 
+/* The query cannot tell the agent's default on the command line from the administrator's option. */
+static bool is_pending(const struct pgsql_session *session, const char *name)
+{
+    static const char *const option[] = {"*wal[-_]keep[-_]size=*", NULL};
+
+    return pgsql_conn_number(session->conn, "pending") == 1 &&
+           !(strcmp(name, "wal_keep_size") == 0 &&
+             settings_match(option, ocf_text(session->ocf, PGSQL_START_OPT)));
+}
+
 /* The current row of all_settings. `held`: it is a standby that was started with a raised limit. */
 static void add_setting(const struct pgsql_session *session, bool held,
                         struct settings *settings)
@@ -175,8 +189,7 @@ static void add_setting(const struct pgsql_session *session, bool held,
     const bool of_session = pgsql_conn_number(conn, "session") == 1,
                raised = held && pgsql_conn_number(conn, "passed_limit") == 1;
 
-    if (raised ? would_limit_change(session, name)
-               : pgsql_conn_number(conn, "pending") == 1)
+    if (raised ? would_limit_change(session, name) : is_pending(session, name))
         settings_add_pending(settings, name);
     if (!of_session && !settings_match(own_settings, name))
         settings_add(settings, name, pgsql_conn_text(conn, "value"),
