@@ -25,5 +25,10 @@ void doctor_site(json_t *result, const struct group *group)
                          tree_get_text(call, "host"), port,
                          tree_get_text(call, "error"), FIREWALL_COMMAND(port));
     }
+    const char *promoted = tree_get_text(
+        tree_find(group->tree, "members", "role", "promoted"), "node");
+    sites_compare_settings(
+        result, group->resource, sites_best_call(calls),
+        tree_get_text(json_object_get(group->details, promoted), "settings"));
     json_decref(calls);
 }

@@ -7,12 +7,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "agents/database/flow/keys.h"
 #include "agents/database/report/details.h"
 #include "agents/database/report/events.h"
 #include "lib/mem.h"
 #include "tools/facts/lines.h"
+#include "tools/output/findings.h"
 #include "tools/output/text.h"
 
 enum {
@@ -505,4 +507,23 @@ void reports_add_differences(const struct group *group, json_t *to)
             json_array_append(list, setting);
     }
     json_decref(all);
+}
+
+bool reports_compare_sites(json_t *result, const char *name, const char *own,
+                           const char *other)
+{
+    char line[LINE_BYTES], theirs[LINE_BYTES], key[128];
+    bool any = false;
+
+    while (next_line(&own, SETTINGS_AS_PRIMARY, line)) {
+        char *ours = line;
+        const char *setting = strsep(&ours, " ");
+
+        any = true;
+        snprintf(key, sizeof key, SETTINGS_AS_PRIMARY " %.100s", setting);
+        if (ours != NULL && first_line(other, key, theirs) &&
+            strcasecmp(ours, theirs) != 0)
+            findings_add(result, SITES_SETTING, name, setting, ours, theirs);
+    }
+    return any;
 }

@@ -10,7 +10,9 @@
 #include "agents/database/site/link_protocol.h"
 #include "lib/event.h"
 #include "tools/facts/cluster.h"
+#include "tools/facts/reports.h"
 #include "tools/facts/run.h"
+#include "tools/output/findings.h"
 
 enum { CALL_MS = 10000 };
 
@@ -183,22 +185,33 @@ const char *sites_service(const json_t *tree)
 
 /* ---- the path ---- */
 
-static bool call_host(json_t *call, const json_t *parameters, const char *host)
+static const char *port_of(const json_t *parameters)
 {
-    const char *port = tree_has(parameters, "site_port")
-                           ? tree_get_text(parameters, "site_port")
-                           : "7420";
-    char *said, agent[32];
-    int code = run_tool_with_errors(
+    return tree_has(parameters, "site_port")
+               ? tree_get_text(parameters, "site_port")
+               : "7420";
+}
+
+/* Returns as run_tool. *said is the answer or the error, and the caller frees it. */
+static int ask(const json_t *parameters, const char *host, const char *question,
+               char **said)
+{
+    return run_tool_with_errors(
         (const char *[]){paths_libexec("hotwarm-link"), "ask",
                          tree_get_text(parameters, "site_secret_file"), host,
-                         port, "hello", NULL},
-        CALL_MS, &said);
+                         port_of(parameters), question, NULL},
+        CALL_MS, said);
+}
+
+static bool call_host(json_t *call, const json_t *parameters, const char *host)
+{
+    char *said, agent[32];
+    int code = ask(parameters, host, "hello", &said);
     bool answered = code == 0 && sscanf(said, "%*s %31s", agent) == 1;
 
     said[strcspn(said, "\n")] = '\0';
     tree_string(call, "host", host);
-    tree_string(call, "port", port);
+    tree_string(call, "port", port_of(parameters));
     if (answered)
         tree_string(call, "agent", agent);
     else
@@ -217,10 +230,14 @@ bool sites_rejects(const json_t *call)
 
 const json_t *sites_best_call(const json_t *calls)
 {
-    const json_t *last = json_array_get(calls, json_array_size(calls) - 1),
-                 *rejected = tree_find(calls, NULL, "error", LINK_REJECTED);
+    const json_t *rejected = tree_find(calls, NULL, "error", LINK_REJECTED);
 
-    return tree_has(last, "agent") || rejected == NULL ? last : rejected;
+    TREE_EACH (call, calls, NULL) {
+        if (tree_has(call, "agent"))
+            return call;
+    }
+    return rejected != NULL ? rejected
+                            : json_array_get(calls, json_array_size(calls) - 1);
 }
 
 json_t *sites_call(const json_t *parameters, bool all)
@@ -236,4 +253,26 @@ json_t *sites_call(const json_t *parameters, bool all)
     }
     free(copy);
     return calls;
+}
+
+/* ---- the settings ---- */
+
+void sites_compare_settings(json_t *result, const json_t *resource,
+                            const json_t *call, const char *own)
+{
+    const char *name = tree_get_text(resource, "name");
+    char *said;
+
+    if (!tree_has(call, "agent"))
+        return;
+    if (ask(json_object_get(resource, "parameters"),
+            tree_get_text(call, "host"), LINK_ASK_SETTINGS, &said) != 0) {
+        said[strcspn(said, "\n")] = '\0';
+        findings_add(result, SITES_SETTINGS_UNKNOWN, name, "the other",
+                     *said != '\0' ? said : "no answer");
+    } else if (!reports_compare_sites(result, name, own, said)) {
+        findings_add(result, SITES_SETTINGS_UNKNOWN, name, "this",
+                     "its promoted node has not reported them");
+    }
+    free(said);
 }

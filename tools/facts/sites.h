@@ -52,4 +52,9 @@ bool sites_rejects(const json_t *call);
 /* The call that says most about the other site: one that was answered, else rejected, else the last. */
 const json_t *sites_best_call(const json_t *calls);
 
+/* If `call` was answered: asks that node for its site's settings, and adds findings about those that
+ * differ from `own`, the text of settings of this site's promoted node. */
+void sites_compare_settings(json_t *result, const json_t *resource,
+                            const json_t *call, const char *own);
+
 #endif

@@ -320,6 +320,17 @@ static bool listen_again(struct run *run)
     return known;
 }
 
+static void compare_settings(struct run *run)
+{
+    struct record_store_conn *store = &run->store;
+    const char *key =
+        GROUP_KEY(store, DETAILS_SETTINGS_KEY, run->plan.record.primary);
+
+    sites_compare_settings(run->result, run->plan.group->resource,
+                           run->plan.call,
+                           record_store_text(GROUP_ASK(store, "GET", key)));
+}
+
 static int decide(struct run *run)
 {
     const struct group *group = run->plan.group;
@@ -336,8 +347,10 @@ static int decide(struct run *run)
     tree_string(result, "action", run->action->name);
     tree_list(result, "findings");
     sites_describe(&run->plan.sites, group->resource, result);
-    bool changes = site_plan_make(&run->plan, result),
-         refused = findings_count(result, SEVERITY_ERROR) > 0,
+    bool changes = site_plan_make(&run->plan, result);
+    if (changes && run->plan.order == SITE_ORDER_MOVE)
+        compare_settings(run);
+    bool refused = findings_count(result, SEVERITY_ERROR) > 0,
          continues = !refused && run->call->given[OPTION_CHECK] == NULL;
 
     tree_string(result, "verdict", refused ? "refused" : "possible");

@@ -81,6 +81,31 @@ static const char *const plain_settings[] = {
     "license",         "ignore_db_dirs",
     "plugin_maturity", NULL};
 
+/* For settings_add_as_primary. The agent gives none of them a value that depends on the role. */
+static const char *const site_settings[] = {"max_connections",
+                                            "max_user_connections",
+                                            "max_allowed_packet",
+                                            "max_prepared_stmt_count",
+                                            "sync_binlog",
+                                            "innodb_flush_log_at_trx_commit",
+                                            "binlog_format",
+                                            "time_zone",
+                                            "system_time_zone",
+                                            "sql_mode",
+                                            "character_set_server",
+                                            "collation_server",
+                                            "lower_case_table_names",
+                                            "default_storage_engine",
+                                            "explicit_defaults_for_timestamp",
+                                            "autocommit",
+                                            "t*_isolation",
+                                            "wait_timeout",
+                                            "innodb_lock_wait_timeout",
+                                            "max_statement_time",
+                                            "max_execution_time",
+                                            "require_secure_transport",
+                                            NULL};
+
 static void add_files(const struct ocf *ocf, struct settings *settings)
 {
     const struct mysql_config *config = mysql_config_read(ocf, DETAILS_WAIT_MS);
@@ -111,6 +136,9 @@ static void add_settings(struct mysql_conn *conn, struct details *details)
     for (; more; more = mysql_conn_next(conn)) {
         const char *name = mysql_conn_text(conn, "Variable_name");
 
+        if (settings_match(site_settings, name))
+            settings_add_as_primary(details->settings, name,
+                                    mysql_conn_text(conn, "Value"));
         if (!settings_match(own_settings, name))
             settings_add(details->settings, name,
                          mysql_conn_text(conn, "Value"),

@@ -51,6 +51,35 @@ static const char *const plain_settings[] = {
     "*_directories",       "jit_provider",    "event_source",  "syslog_ident",
     "krb_server_keyfile",  "archive_library", "*_tablespaces", NULL};
 
+/* For settings_add_as_primary. */
+static const char *const site_settings[] = {"max_connections",
+                                            "*reserved_connections",
+                                            "max_prepared_transactions",
+                                            "max_*locks_per_transaction",
+                                            "max_worker_processes",
+                                            "max_replication_slots",
+                                            "wal_level",
+                                            "fsync",
+                                            "synchronous_commit",
+                                            "archive_mode",
+                                            "timezone",
+                                            "datestyle",
+                                            "intervalstyle",
+                                            "lc_monetary",
+                                            "lc_numeric",
+                                            "lc_time",
+                                            "search_path",
+                                            "standard_conforming_strings",
+                                            "default_transaction_*",
+                                            "default_text_search_config",
+                                            "statement_timeout",
+                                            "lock_timeout",
+                                            "transaction_timeout",
+                                            "idle_*session_timeout",
+                                            "shared_preload_libraries",
+                                            "ssl",
+                                            NULL};
+
 /* Reading pg_file_settings makes this backend set pending_restart, also without a reload. It
  * does that even for what the command line overrides. Of those, only the limits that the start
  * has raised can still take effect. The agent's least max_wal_senders and its default
@@ -187,10 +216,18 @@ static void add_setting(const struct pgsql_session *session, bool held,
     const struct pgsql_conn *conn = session->conn;
     const char *name = pgsql_conn_text(conn, "name");
     const bool of_session = pgsql_conn_number(conn, "session") == 1,
-               raised = held && pgsql_conn_number(conn, "passed_limit") == 1;
+               raised = held && pgsql_conn_number(conn, "passed_limit") == 1,
+               pending = raised ? would_limit_change(session, name)
+                                : is_pending(session, name);
+    /* A held server is promoted by a restart. */
+    const char *as_primary = pgsql_conn_text(
+        conn,
+        of_session || raised || (held && pending) ? "configured" : "value");
 
-    if (raised ? would_limit_change(session, name) : is_pending(session, name))
+    if (pending)
         settings_add_pending(settings, name);
+    if (settings_match(site_settings, name))
+        settings_add_as_primary(settings, name, as_primary);
     if (!of_session && !settings_match(own_settings, name))
         settings_add(settings, name, pgsql_conn_text(conn, "value"),
                      pgsql_conn_number(conn, "plain") == 1 ||

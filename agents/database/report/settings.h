@@ -5,6 +5,7 @@
  *
  *      setting max_connections 100
  *      setting archive_command (hidden:Xq3/81Lm)     equal values have equal digests
+ *      as_primary max_connections 80                 what the two sites compare
  *      pending max_connections                       a restart would change it
  *      invalid /etc/postgresql.conf line 7           a start would fail
  *
@@ -14,7 +15,7 @@
  *
  * INVARIANTS (tests/ocf/run-details)
  *   A value is shown only if it is a number or a flag, or the driver calls it plain; and never
- *   if the name suggests a secret. A digest is keyed with the cluster's secret.
+ *   if the name suggests a secret. A digest is keyed with the cluster's secret, so the other site gets none.
  *
  * OWNERSHIP
  *   Begins as {0}, and copies all texts. settings_free wipes them.
@@ -26,6 +27,8 @@
 
 #include "lib/buf.h"
 #include "lib/ocf.h"
+
+#define SETTINGS_AS_PRIMARY "as_primary"
 
 struct settings {
     struct setting *running, *configured; /* lists, in the order of addition */
@@ -40,6 +43,11 @@ bool settings_match(const char *const *patterns, const char *name);
 void settings_add(struct settings *settings, const char *name,
                   const char *value, bool plain);
 
+/* The value that the server would have as the primary, of one of the few settings that an application
+ * notices after a move to the other site. Only for those that cannot hold a secret. */
+void settings_add_as_primary(struct settings *settings, const char *name,
+                             const char *value);
+
 /* One occurrence in the configuration files, in their order. */
 void settings_add_configured(struct settings *settings, const char *name,
                              const char *value);
@@ -51,6 +59,9 @@ void settings_add_invalid(struct settings *settings, const char *where);
 /* Appends the report. `server` is its pid, by which a restart is noticed. */
 void settings_print(struct settings *settings, const struct ocf *ocf,
                     int server, struct buf *text);
+
+/* Appends those lines of a report that the other site may see. */
+void settings_select_as_primary(const char *report, struct buf *text);
 
 void settings_free(struct settings *settings);
 

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "agents/database/actions/contact.h"
+#include "agents/database/report/settings.h"
 #include "agents/database/site/link.h"
 #include "agents/database/support/run_dir.h"
 #include "lib/buf.h"
@@ -17,6 +18,25 @@ static void greet(struct ocf *ocf, struct buf *answer)
     action_begin_apart(&action, ocf);
     buf_printf(answer, "%s %s %s", action.self, ocf_agent_name(ocf),
                ocf_instance(ocf));
+    action_end(&action);
+}
+
+/* From the replica group, so that it needs neither the server nor the turn. */
+static void tell_settings(struct ocf *ocf, struct buf *answer)
+{
+    struct action action;
+    struct record_store_conn *store = &action.store;
+    struct record record;
+
+    action_begin_apart(&action, ocf);
+    if (record_store_group.read(store, &record) == 0)
+        settings_select_as_primary(
+            record_store_text(GROUP_ASK(
+                store, "GET",
+                GROUP_KEY(store, DETAILS_SETTINGS_KEY, record.primary))),
+            answer);
+    if (answer->len == 0)
+        ocf_reason(ocf, "its promoted node has not reported them");
     action_end(&action);
 }
 
@@ -66,6 +86,8 @@ static void dispatch(struct ocf *ocf, const char *question, struct buf *answer)
 {
     if (strcmp(question, "hello") == 0)
         greet(ocf, answer);
+    else if (strcmp(question, LINK_ASK_SETTINGS) == 0)
+        tell_settings(ocf, answer);
     else if (strncmp(question, LINK_ASK_COPY, strlen(LINK_ASK_COPY)) == 0)
         send_copy(ocf, question + strlen(LINK_ASK_COPY), answer);
     else

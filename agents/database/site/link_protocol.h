@@ -43,6 +43,9 @@ enum { LINK_ANSWERED = '+', LINK_UNANSWERED = '-' };
 enum { LINK_NODES = 16, LINK_TEXT_BYTES = 16384, LINK_WHY_BYTES = 256 };
 enum { LINK_TENURE_BYTES = 24 };
 
+/* A question that any node answers, with the promoted one's lines "as_primary" (report/settings.h). */
+#define LINK_ASK_SETTINGS "settings"
+
 #define LINK_SOCKET "site.sock"
 #define LINK_LISTENS "listens"
 
