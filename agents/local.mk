@@ -64,6 +64,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/support/budget.c agents/database/support/budget.h \
 	agents/database/report/copy_attempts.c agents/database/report/copy_attempts.h \
 	agents/database/support/copy_job.c agents/database/support/copy_job.h \
+	agents/database/support/last_error.c agents/database/support/last_error.h \
 	agents/database/support/old_data.c agents/database/support/old_data.h \
 	agents/database/support/smallfile.c agents/database/support/smallfile.h \
 	agents/database/support/startup.c agents/database/support/startup.h \

@@ -53,6 +53,8 @@
  *     socket    0600, hotwarm-program's (supervise/program/host.h)
  *     lock      held while anything of it runs; the pid in it is for people
  *     notify    for sd_notify, with ready=notify
+ *     output    with cause_word: the last errors of a program that has failed, for its
+ *               user to read; until it is begun again
  *   What else an agent keeps while its program runs, as a generated configuration,
  *   belongs there too (program_dir); it removes that itself. Directory and lock stay.
  *

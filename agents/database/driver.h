@@ -291,6 +291,10 @@ struct database_kind {
      * stopped and has to be killed. NULL: it never does. */
     bool (*hangs)(const struct ocf *ocf);
 
+    /* After the server has failed: finds its message (support/last_error.h). `output` is the file
+     * with what it printed last. Works with invalid parameters. May be NULL. */
+    bool (*last_error)(const struct ocf *ocf, const char *output, char *text);
+
     /* Whether the server answers by `until_ms`; a refusal is an answer. Demote and stop
      * kill one that does not. Sets no reason. */
     bool (*answers)(void *context, uint64_t until_ms);

@@ -213,6 +213,8 @@ static void fail(struct host *host, const struct process_end *end)
     timer_stop(&host->late);
     timer_stop(&host->trial);
     relay_last(host->relay, line, sizeof(line));
+    if (host->settings.options->cause_word != NULL)
+        relay_save(host->relay, host->settings.output_path);
     cause_end(end, ran, family_signal(&host->family, 0) > 0, line, how,
               sizeof(how));
     if (host->execute.reason[0] != '\0')
@@ -295,6 +297,7 @@ static int32_t host_on_program_ended(int32_t fd, int32_t revents, void *data)
 static int begin_program(struct host *host)
 {
     relay_forget(host->relay);
+    unlink(host->settings.output_path);
     host->began_ms = timer_now_ms();
     host->trial_ms = trial_ms(host->settings.trial_path);
     host->is_ready = false;

@@ -58,6 +58,7 @@ struct host_settings {
     const char *socket_path;
     const char *notify_path;
     const char *trial_path;
+    const char *output_path; /* for relay_save */
     int lock_fd;
     struct agentcheck *check;
 };

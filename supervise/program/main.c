@@ -33,6 +33,7 @@ struct supervisor {
     char socket_path[PLACES_DIR_BYTES + 8];
     char notify_path[PLACES_DIR_BYTES + 8];
     char trial_path[PLACES_DIR_BYTES + 8];
+    char output_path[PLACES_DIR_BYTES + 8];
     int lock_fd;
     struct startup_stop stop;
     int socket;
@@ -60,6 +61,8 @@ static int make_paths(struct supervisor *supervisor)
              "%s/notify", supervisor->dir);
     snprintf(supervisor->trial_path, sizeof(supervisor->trial_path), "%s/soon",
              supervisor->dir);
+    snprintf(supervisor->output_path, sizeof(supervisor->output_path),
+             "%s/output", supervisor->dir);
     return 0;
 }
 
@@ -112,6 +115,7 @@ static int begin(struct supervisor *supervisor)
                                      .socket_path = supervisor->socket_path,
                                      .notify_path = supervisor->notify_path,
                                      .trial_path = supervisor->trial_path,
+                                     .output_path = supervisor->output_path,
                                      .lock_fd = supervisor->lock_fd,
                                      .check = &supervisor->check};
 

@@ -11,6 +11,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -23,6 +24,7 @@
 enum {
     LINE_MAX_BYTES = 2048,
     SAID_MAX = 256,
+    TAIL_BYTES = 32768,
     LAST_MS = 1000,
     SAID_MS = 500,
     STREAMS = 2
@@ -32,6 +34,8 @@ enum {
 struct shared {
     atomic_bool busy; /* something was read, and is not yet in `said` */
     char said[SAID_MAX];
+    atomic_size_t total; /* bytes of errors, of which `tail` is a ring */
+    char tail[TAIL_BYTES];
 };
 
 struct relay {
@@ -118,11 +122,22 @@ static void end_line(struct stream *stream, bool log)
         say(stream);
 }
 
+static void keep(struct shared *shared, const char *bytes, size_t len)
+{
+    size_t total = atomic_load(&shared->total);
+
+    for (size_t i = 0; i < len; i++)
+        shared->tail[total++ % TAIL_BYTES] = bytes[i];
+    atomic_store(&shared->total, total);
+}
+
 static void take(struct stream *stream, const char *bytes, size_t len)
 {
     bool log =
         stream->path == NULL || !write_file(stream, bytes, len) || stream->copy;
 
+    if (stream->shared != NULL)
+        keep(stream->shared, bytes, len);
     for (size_t i = 0; i < len; i++) {
         if (bytes[i] != '\n' && bytes[i] != '\0')
             stream->line[stream->len++] = bytes[i];
@@ -283,6 +298,7 @@ int relay_errors(const struct relay *relay)
 void relay_forget(struct relay *relay)
 {
     relay->shared->said[0] = '\0';
+    atomic_store(&relay->shared->total, 0);
 }
 
 void relay_last(const struct relay *relay, char *line, size_t size)
@@ -297,6 +313,23 @@ void relay_last(const struct relay *relay, char *line, size_t size)
         poll(NULL, 0, 1);
     }
     snprintf(line, size, "%.*s", SAID_MAX - 1, relay->shared->said);
+}
+
+void relay_save(const struct relay *relay, const char *path)
+{
+    const size_t total = atomic_load(&relay->shared->total);
+    const size_t at = total % TAIL_BYTES;
+    char *tail = relay->shared->tail;
+    const struct iovec parts[] = {{tail + at, total > at ? TAIL_BYTES - at : 0},
+                                  {tail, at}};
+    int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0400);
+
+    if (fd < 0)
+        return;
+    if (writev(fd, parts, 2) < 0 ||
+        fchown(fd, relay->options->uid, relay->options->gid) < 0)
+        unlink(path);
+    close(fd);
 }
 
 void relay_end(struct relay *relay)

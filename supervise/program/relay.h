@@ -46,6 +46,10 @@ int relay_errors(const struct relay *relay);
 void relay_forget(struct relay *relay);
 void relay_last(const struct relay *relay, char *line, size_t size);
 
+/* After relay_last: creates that file for the program's user, with the last 32 kB of errors
+ * since relay_forget. */
+void relay_save(const struct relay *relay, const char *path);
+
 /* When nobody writes any more: waits a moment for the last lines. NULL is allowed. */
 void relay_end(struct relay *relay);
 

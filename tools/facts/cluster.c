@@ -384,6 +384,8 @@ const char *cluster_failure_reason(const json_t *failure)
 {
     if (failure == NULL)
         return "Pacemaker gives no reason";
+    if (tree_has(failure, "cause"))
+        return tree_get_text(failure, "cause");
     if (tree_is(failure, "task", "asyncmon"))
         return "its process ended or hung";
     if (!tree_is(failure, "exitreason", ""))

@@ -6,6 +6,7 @@
 
 #include "agents/database/rules/health.h"
 #include "agents/database/rules/node_list.h"
+#include "agents/database/support/last_error.h"
 #include "lib/result.h"
 #include "lib/tally.h"
 #include "tools/facts/diagnose.h"
@@ -348,6 +349,27 @@ static void judge_standby(const struct place *at)
     }
 }
 
+/* Pacemaker has no reason for a server that has ended between two actions, and cuts off that of an
+ * action. */
+static void take_last_errors(const struct view *view)
+{
+    TREE_EACH (member, view->group->tree, "members") {
+        const char *error = reports_text(view->reply, member_at, REPORTS_END);
+        const size_t len = strlen(error);
+
+        TREE_EACH (failure, view->group->resource, "failures") {
+            if (len > 0 &&
+                tree_is(failure, "node", tree_get_text(member, "node")) &&
+                (tree_is(failure, "task", "asyncmon") ||
+                 tree_is(failure, "exitcode", "7") ||
+                 strstr(tree_get_text(failure, "exitreason"),
+                        LAST_ERROR_PREFIX) != NULL))
+                tree_text(failure, "cause", LAST_ERROR_PREFIX "%.*s",
+                          (int)len - (error[len - 1] == '.'), error);
+        }
+    }
+}
+
 /* ---- marks ---- */
 
 static void take_marks(const struct group *group, const char *mark)
@@ -590,6 +612,7 @@ void database_amend(struct group *group, const char *run_dir)
                      group->name, view.unreadable);
     take_sites(&view);
     take_successor(&view);
+    take_last_errors(&view);
     TREE_EACH (member, group->tree, "members") {
         struct place at = place_of(&view, member, member_at);
 

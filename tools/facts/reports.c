@@ -18,7 +18,7 @@
 #include "tools/output/text.h"
 
 enum {
-    PARTS = REPORTS_STALL + 1,
+    PARTS = REPORTS_END + 1,
     ASK_MS = 3000,
     REFRESH_MS = 15000,
     PAUSE_MS = 200,
@@ -59,6 +59,7 @@ int reports_ask(const struct group *group, const char *run_dir,
         tree_text(command, NULL, DETAILS_SETTINGS_KEY, group->name, node);
         tree_text(command, NULL, HEALTH_WATCHES_KEY, group->name, node);
         tree_text(command, NULL, STALL_KEY, group->name, node);
+        tree_text(command, NULL, DETAILS_END_KEY, group->name, node);
     }
     tree_text(command, NULL, SITE_KEY, group->name);
     tree_text(command, NULL, SITE_OTHER_KEY, group->name);

@@ -25,7 +25,8 @@ enum reports_part {
     REPORTS_DETAILS,
     REPORTS_SETTINGS,
     REPORTS_WATCHES,
-    REPORTS_STALL
+    REPORTS_STALL,
+    REPORTS_END
 };
 
 /* Reads the record and all reports at one moment. Returns as ctl_ask. */

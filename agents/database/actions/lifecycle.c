@@ -292,6 +292,7 @@ int lifecycle_stop(struct ocf *ocf)
     }
     contact_note_stop(ocf, program.state != PROGRAM_RUNS);
     role_withdraw(&action);
+    details_note_end(ocf, &action.store, action.self);
     action_end(&action);
     return stop_server(ocf);
 }

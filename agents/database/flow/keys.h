@@ -29,6 +29,8 @@
  * the tool asks for new settings. */
 #define DETAILS_KEY "hotwarm:details:%s:%s"
 #define DETAILS_SETTINGS_KEY "hotwarm:settings:%s:%s"
+/* details: why the server had ended before that node's last stop; until its next. */
+#define DETAILS_END_KEY "hotwarm:ended:%s:%s"
 /* ports; until all can be reached, or a few monitors are missed. */
 #define PORTS_KEY "hotwarm:ports:%s:%s"
 /* contact: this site's report, and the last one of the other site (rules/site.h). */

@@ -5,6 +5,7 @@
 #include "agents/database/actions/pooler.h"
 #include "agents/database/mysql/config.h"
 #include "agents/database/mysql/driver.h"
+#include "agents/database/mysql/error_log.h"
 #include "agents/database/mysql/handback.h"
 #include "agents/database/mysql/inventory.h"
 #include "agents/database/mysql/listeners.h"
@@ -126,6 +127,7 @@ static const struct database_kind kind = {.driver = &mysql_driver,
                                           .other_ports = mysql_listeners_scope,
                                           .copy_port = copy_port,
                                           .hangs = hangs,
+                                          .last_error = mysql_error_log_last,
                                           .answers = mysql_session_answers,
                                           .greet = mysql_pulse_greet,
                                           .list_disks = mysql_pulse_list_disks,

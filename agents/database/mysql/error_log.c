@@ -3,14 +3,12 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-#include "agents/common/launch.h"
 #include "agents/common/paths.h"
 #include "agents/common/program.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/user.h"
-
-enum { READ_MS = 2000 };
+#include "agents/database/support/last_error.h"
 
 static const char MARK[] = "log-size";
 
@@ -44,20 +42,27 @@ int mysql_error_log_mark(const struct ocf *ocf)
 
 void mysql_error_log_explain(const struct ocf *ocf)
 {
-    char path[MYSQL_PATH_BYTES], size[32];
+    char path[MYSQL_PATH_BYTES], size[32], error[LAST_ERROR_BYTES];
+    const char *const argv[] = {paths_libexec("hotwarm-mariadb-copy"),
+                                "explain", path, size, NULL};
     struct program_seen program;
-    struct launch launch;
 
     program_look(ocf, &program);
-    if (!program_has_ended(&program) || !find_log(ocf, path) ||
+    if (program_has_ended(&program) && find_log(ocf, path) &&
+        mysql_paths_read(ocf, MYSQL_IN_RUN, MARK, size, sizeof size) &&
+        last_error_ask(argv, mysql_user_id(ocf), error))
+        ocf_reason(ocf, LAST_ERROR_PREFIX "%s", error);
+}
+
+bool mysql_error_log_last(const struct ocf *ocf, const char *output, char *text)
+{
+    char path[MYSQL_PATH_BYTES], size[32];
+
+    if (!find_log(ocf, path) ||
         !mysql_paths_read(ocf, MYSQL_IN_RUN, MARK, size, sizeof size))
-        return;
-    char *const argv[] = {(char *)paths_libexec("hotwarm-mariadb-copy"),
-                          (char *)"explain", path, size, NULL};
-    if (launch_start_as(&launch, argv, mysql_user_id(ocf), -1) == 0) {
-        launch_poll(&launch, READ_MS);
-        launch_end(&launch);
-        if (launch.ended && launch.status == 0 && launch.len > 0)
-            ocf_reason(ocf, "the server has ended: %s", launch.line);
-    }
+        path[0] = size[0] = '\0';
+    return last_error_ask(
+        (const char *const[]){paths_libexec("hotwarm-mariadb-copy"),
+                              "last_error", path, size, output, NULL},
+        mysql_user_id(ocf), text);
 }

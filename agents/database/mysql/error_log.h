@@ -1,4 +1,4 @@
-/* error_log: why the server ended during a start, if it logs to a file.
+/* error_log: why the server has ended.
  *
  * INVARIANTS (tests/ocf/run-mysql-settings)
  *   Errors of earlier starts are never reported. The file is read as the server's user.
@@ -11,7 +11,11 @@
 /* Before a start: notes where the log ends. Returns 0, or fails with a reason. */
 int mysql_error_log_mark(const struct ocf *ocf);
 
-/* If the server has ended, the first error since then becomes the action's reason. */
+/* If it has ended during a start, the first error in its log file since then becomes the action's reason. */
 void mysql_error_log_explain(const struct ocf *ocf);
+
+/* `last_error` of driver.h. */
+bool mysql_error_log_last(const struct ocf *ocf, const char *output,
+                          char *text);
 
 #endif

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "agents/agents.h"
+#include "agents/common/paths.h"
 #include "agents/database/actions/database.h"
 #include "agents/database/pgsql/account.h"
 #include "agents/database/pgsql/driver.h"
@@ -24,6 +25,7 @@
 #include "agents/database/pgsql/slots.h"
 #include "agents/database/pgsql/start.h"
 #include "agents/database/pgsql/status.h"
+#include "agents/database/support/last_error.h"
 #include "agents/database/support/unit.h"
 #include "agents/database/support/unmanaged.h"
 #include "lib/mem.h"
@@ -171,6 +173,16 @@ static const char *missing_package(const struct ocf *ocf)
                  "postgresql-server";
 }
 
+static bool last_error(const struct ocf *ocf, const char *output, char *text)
+{
+    struct pgsql_paths paths;
+    const char *const argv[] = {paths_libexec("hotwarm-postgresql"),
+                                "last_error", paths.data, output, NULL};
+
+    return pgsql_paths_find_data(ocf, &paths) && paths.dir.uid != 0 &&
+           last_error_ask(argv, paths.dir.uid, text);
+}
+
 static unsigned port(void *context)
 {
     const struct pgsql_session *session = context;
@@ -206,6 +218,7 @@ static const struct database_kind kind = {.driver = &pgsql_driver,
                                           .missing_package = missing_package,
                                           .port = port,
                                           .check = check,
+                                          .last_error = last_error,
                                           .answers = answers,
                                           .greet = pgsql_pulse_greet,
                                           .forks = true,

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <syslog.h>
 
 #include "agents/common/followers.h"
 #include "agents/database/report/copy_attempts.h"
@@ -13,6 +14,7 @@
 #include "agents/database/routing/http_check.h"
 #include "agents/database/routing/role_command.h"
 #include "agents/database/support/budget.h"
+#include "agents/database/support/last_error.h"
 #include "agents/database/support/run_dir.h"
 #include "lib/event.h"
 #include "lib/version.h"
@@ -230,4 +232,19 @@ void details_withdraw(struct record_store_conn *store, const char *node)
 {
     GROUP_ASK(store, "DEL", GROUP_KEY(store, DETAILS_KEY, node),
               GROUP_KEY(store, DETAILS_SETTINGS_KEY, node));
+}
+
+void details_note_end(const struct ocf *ocf, struct record_store_conn *store,
+                      const char *node)
+{
+    char error[LAST_ERROR_BYTES];
+    const bool found = last_error_find(ocf, error);
+
+    if (found)
+        ocf_log(ocf, LOG_ERR, LAST_ERROR_PREFIX "%s", error);
+    store->deadline_ms = budget_soon_ms(ocf, BUDGET_PUBLISH, DETAILS_WAIT_MS);
+    if (found)
+        GROUP_ASK(store, "SET", GROUP_KEY(store, DETAILS_END_KEY, node), error);
+    else
+        GROUP_ASK(store, "DEL", GROUP_KEY(store, DETAILS_END_KEY, node));
 }

@@ -75,4 +75,8 @@ void details_publish(struct details *details, const struct failover *failover,
 
 void details_withdraw(struct record_store_conn *store, const char *node);
 
+/* At the end of a stop: publishes the server's last error (last_error.h), or that there is none. */
+void details_note_end(const struct ocf *ocf, struct record_store_conn *store,
+                      const char *node);
+
 #endif

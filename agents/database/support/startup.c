@@ -9,6 +9,7 @@
 
 #include "agents/common/launch.h"
 #include "agents/common/paths.h"
+#include "agents/database/support/last_error.h"
 #include "lib/rootpath.h"
 
 /* A server logs each connection that it refuses while it is loading. */
@@ -17,7 +18,7 @@ enum { SILENT_PAUSE_MS = 10, LOADING_PAUSE_MS = 25 };
 int startup_await(const struct database *database, const uint64_t *until_ms,
                   startup_probe *probe, void *context)
 {
-    char why[DRIVER_TROUBLE_BYTES] = "";
+    char why[DRIVER_TROUBLE_BYTES] = "", error[LAST_ERROR_BYTES];
     struct program_seen program;
     enum startup_state state;
 
@@ -26,8 +27,10 @@ int startup_await(const struct database *database, const uint64_t *until_ms,
             return 1;
         program_look(database->ocf, &program);
         if (program_has_ended(&program))
-            return OCF_FAIL(database->ocf, 1,
-                            "the server has ended: see its log or the journal");
+            return OCF_FAIL(database->ocf, 1, LAST_ERROR_PREFIX "%s",
+                            last_error_find(database->ocf, error)
+                                ? error
+                                : "see its log or the journal");
         if (state == STARTUP_LOADING && ocf_now_ms() >= *until_ms)
             return database_trouble(database, "%s", why);
         if (budget_is_spent(database, BUDGET_LAST))
