@@ -184,7 +184,8 @@ struct driver {
                    char ticket[RECORD_TICKET_BYTES]);
 
     /* Called before the first `rebuild` from a running primary, unless the administrator
-     * asked for the copy. That `rebuild` may undo the diverged writes instead. May be NULL. */
+     * asked for the copy, or the source is known to have all of these writes.
+     * That `rebuild` may undo the diverged writes instead. May be NULL. */
     void (*allow_rewind)(void *context);
 
     /* The next `rebuild` must leave the old data in place, because a standby still replicates from this

@@ -22,7 +22,7 @@
 /* One failure is usual when a donor is lost, or a rewind or copy_command gives way to a copy. */
 enum { COPIES_TO_ERROR = 2 };
 
-enum { NOTE_BYTES = 2 * HEALTH_WHY_BYTES };
+enum { NOTE_BYTES = 3 * HEALTH_WHY_BYTES };
 
 struct view {
     struct group *group;
@@ -154,20 +154,22 @@ static const char *remedy(const struct place *at, const char *cause)
     return remedy_for(tree_get_text(at->view->group->resource, "agent"), cause);
 }
 
-/* `why` may repeat the cause of the last failure. */
-/* What helps against `cause`, and the error that made the copy necessary. */
+/* What helps against `cause`; the error that made the copy necessary, and what avoids that. */
 static const char *copy_note(const struct place *at, const char *cause,
                              char note[NOTE_BYTES])
 {
+    const char *help = remedy(at, cause);
     char reason[HEALTH_WHY_BYTES];
 
     if (!reports_copy_reason(at->details, reason, sizeof reason))
-        return remedy(at, cause);
-    snprintf(note, NOTE_BYTES, "%s Replication had stopped: %s.",
-             remedy(at, cause), reason);
+        return help;
+    snprintf(note, NOTE_BYTES, "%s Replication had stopped: %s.%s", help,
+             reason,
+             strcmp(remedy(at, reason), help) != 0 ? remedy(at, reason) : "");
     return note;
 }
 
+/* `why` may repeat the cause of the last failure. */
 static void set_copying(const struct place *at, const char *why)
 {
     char cause[HEALTH_WHY_BYTES], now[HEALTH_WHY_BYTES], note[NOTE_BYTES];

@@ -3,11 +3,16 @@
 #include <string.h>
 
 #include "agents/database/report/copy_attempts.h"
+#include "agents/database/rules/site.h"
 
 #define FULL_DISK " A disk is full: free some space."
 #define KEEP_WAL                                                               \
     " Raise wal_keep_size and max_slot_wal_keep_size on every node, so that "  \
     "the primary keeps the WAL that is written meanwhile."
+#define KEEP_BINLOG                                                            \
+    " If the primary has removed binary logs meanwhile, raise "                \
+    "binlog_expire_logs_seconds (MariaDB: also max_binlog_total_size) on "     \
+    "every node."
 #define MORE_REDO                                                              \
     " The donor overwrote its redo log during the backup: raise "              \
     "innodb_log_file_size on every node."
@@ -20,6 +25,10 @@ static const struct remedy {
     {NULL, "Disk quota exceeded", FULL_DISK},
 
     {"pgsql", COPY_ATTEMPTS_OUTRUN, KEEP_WAL},
+    /* A standby site uses no slot. */
+    {"pgsql", SITE_NODE ": requested WAL segment",
+     " To avoid the next copy, raise wal_keep_size on every node of both "
+     "sites, so that it covers the longest cut."},
     {"pgsql", "has already been removed", KEEP_WAL},
     /* That is how a slot's invalidation ends the stream of pg_basebackup. */
     {"pgsql", "stream: FATAL:  terminating connection",
@@ -34,10 +43,9 @@ static const struct remedy {
     {"pgsql", "replication timeout",
      " Raise wal_sender_timeout on every node."},
 
-    {"mysql", COPY_ATTEMPTS_OUTRUN,
-     " If the primary has removed binary logs meanwhile, raise "
-     "binlog_expire_logs_seconds (MariaDB: also max_binlog_total_size) on "
-     "every node."},
+    {"mysql", COPY_ATTEMPTS_OUTRUN, KEEP_BINLOG},
+    {"mysql", "Could not find GTID state", KEEP_BINLOG},
+    {"mysql", "purged required binary logs", KEEP_BINLOG},
     {"mysql", "innodb_log_file_size", MORE_REDO},
     {"mysql", "log has wrapped around", MORE_REDO},
     {"mysql", "Too many open files", " Raise open_files_limit on every node."},

@@ -10,7 +10,7 @@
 #include <stdbool.h>
 
 /* Sentences for people, with a blank before them; "" if none is known. `cause`: why a copy has
- * failed, or a standby does not replicate. */
+ * failed or is needed, or a standby does not replicate. */
 const char *remedy_for(const char *agent, const char *cause);
 
 /* Whether the cause may be in the standby's own data, so that a new copy would help. */

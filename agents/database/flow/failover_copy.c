@@ -52,14 +52,17 @@ bool failover_copy_can_send(const struct record *record, const char *name)
             (!node->empty && node->had.count == 0));
 }
 
-/* A standby that is only too far behind its relay needs nothing from the other site. */
-static bool may_rewind(const struct record *record,
+/* A node that is only too far behind its source has nothing to undo. */
+static bool may_rewind(const struct failover *failover,
+                       const struct record *record,
                        const struct record_node *own, const char *source)
 {
-    if (!site_is_standby(record))
-        return !record->ending;
-    return strcmp(source, SITE_NODE) == 0 ||
-           !position_has(record_noted(record), &own->position);
+    struct site_report other = {.position = *record_noted(record)};
+
+    if (strcmp(source, SITE_NODE) == 0)
+        failover->site->load(failover->online_context, true, &other);
+    return (site_is_standby(record) || !record->ending) &&
+           !position_has(&other.position, &own->position);
 }
 
 /* Records that the data are being replaced, and their position: a member may have
@@ -100,8 +103,8 @@ static enum failover_result begin_copy(struct failover *failover,
         own->copies = record.term;
         rc = failover_write_record(failover, STATE_ON_COPY, &old, &record);
     } while (rc == EAGAIN);
-    if (rc == 0 && may_rewind(&record, own, source) &&
-        failover->driver->allow_rewind != NULL)
+    if (rc == 0 && failover->driver->allow_rewind != NULL &&
+        may_rewind(failover, &record, own, source))
         failover->driver->allow_rewind(failover->driver_context);
     return failover_write_result(rc);
 }

@@ -1,8 +1,8 @@
 /* rebuild: chooses how a node's data are replaced, and starts the server on the new ones.
  *
  * WHAT
- *   An old primary is rewound, and so is a node of a standby site (rewind.h). Any other node
- *   takes a base backup. copy.h does both.
+ *   A diverged old primary is rewound, and so is a diverged node of a standby site (rewind.h).
+ *   Any other node takes a base backup. copy.h does both.
  *
  * NOT HERE
  *   A rewind of a diverged standby at the active site. Its queries set hint bits for the abandoned

@@ -14,6 +14,8 @@
 #include "agents/database/pgsql/standby_settings.h"
 #include "agents/database/pgsql/start.h"
 #include "agents/database/pgsql/status.h"
+#include "agents/database/report/details.h"
+#include "agents/database/support/run_dir.h"
 
 /* The status depends on this: it logs in to the source, and data with slots are not empty. */
 static int tend_before(struct pgsql_session *session)
@@ -93,6 +95,9 @@ static void tend_after(struct pgsql_session *session,
             (resume_restoring(session) ||
              is_restoring(session, status->position.parts[0].last)))
             status->refused = false;
+        if (status->refused)
+            run_dir_note(session->ocf, DETAILS_REFUSAL, "%.*s",
+                         RUN_DIR_NOTE_BYTES - 1, status->trouble);
         pgsql_slot_copies_keep_wal(session, NULL);
     }
 }

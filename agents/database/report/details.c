@@ -184,12 +184,14 @@ void details_publish(struct details *details, const struct failover *failover,
     struct record_store_conn *store = failover->store_context;
     struct settings settings = {.has_files = false};
     uint64_t now_ms = event_now_ms(), settings_ms;
-    char history[POSITION_TEXT_BYTES];
+    char history[POSITION_TEXT_BYTES], refusal[RUN_DIR_NOTE_BYTES];
 
     details->sound = failover->state == HEALTH_STREAMING ||
                      failover->state == HEALTH_PRIMARY;
-    if (details->sound)
+    if (details->sound) {
         copy_attempts_note_sound(details->ocf);
+        run_dir_remove(details->ocf, DETAILS_REFUSAL);
+    }
     store->deadline_ms =
         budget_soon_ms(details->ocf, BUDGET_PUBLISH, DETAILS_WAIT_MS);
     if (ocf_now_ms() >= budget_action_ms(details->ocf, BUDGET_STOP))
@@ -207,6 +209,8 @@ void details_publish(struct details *details, const struct failover *failover,
     if (failover->driver->describe != NULL)
         failover->driver->describe(failover->driver_context, details);
     add_failed_copies(details);
+    details_add(details, "copy_reason",
+                run_dir_read_note(details->ocf, DETAILS_REFUSAL, refusal));
     add_routing_failure(details);
     for (size_t i = 0; i < lags->count; i++)
         buf_printf(&details->text,

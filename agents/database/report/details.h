@@ -48,6 +48,9 @@ enum {
     DETAILS_STATEMENTS = 5  /* the oldest ones are reported */
 };
 
+/* A driver's note (run_dir.h) for the line copy_reason. */
+#define DETAILS_REFUSAL "copy-reason"
+
 struct details {
     const struct ocf *ocf;
     const char *node;

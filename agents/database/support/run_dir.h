@@ -24,6 +24,7 @@
  *   outdated          outdated       replaced programs that still run; until something changes
  *   hand-back*        handback       the parameters for that worker; while it is being started
  *   copy-attempts     copy_attempts  failed copies; until the node replicates
+ *   copy-reason       a driver       a note: how its source has refused it; likewise
  *   http.role         http_check     a note: "PID primary", standby or closed; until a stop
  *   http.wanted       http_check     a note: what hotwarm-check is to run with; until a stop
  *   http.callback     http_check     all parameters; likewise
