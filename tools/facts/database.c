@@ -174,7 +174,9 @@ static void set_copying(const struct place *at, const char *why)
 {
     char cause[HEALTH_WHY_BYTES], now[HEALTH_WHY_BYTES], note[NOTE_BYTES];
     uint64_t failed = reports_failed_copies(at->details, cause, sizeof cause);
-    const char *repeated = strstr(why, "the last copy ");
+    const char *repeated = strstr(why, "the last attempt ") != NULL
+                               ? strstr(why, "the last attempt ")
+                               : strstr(why, "the last copy ");
     size_t len = repeated != NULL ? (size_t)(repeated - why) : strlen(why);
 
     if (failed == 0) {
@@ -217,8 +219,8 @@ static bool judge_data(const struct place *at)
         set_foreign(at);
     } else if (state == HEALTH_COPYING || ordered) {
         set_copying(at, state == HEALTH_COPYING || state == HEALTH_BUSY
-                            ? why_or(at, "its data are being replaced")
-                            : "its data are about to be replaced");
+                            ? why_or(at, "its data are being resynchronized")
+                            : "its data are about to be resynchronized");
     } else if (resynchronizes(at)) {
         set_copying(at, why_or(at, "replication is stopped"));
     } else if (state == HEALTH_BUSY) {

@@ -157,7 +157,7 @@ enum failover_result failover_copy_receive(struct failover *failover,
     if (result != FAILOVER_DONE)
         return result;
     snprintf(failover->why, sizeof failover->why,
-             "%.300s: its data are being replaced by a copy%s%s", decision->why,
+             "%.300s: its data are being resynchronized%s%s", decision->why,
              follower != NULL
                  ? ", which waits for a monitor or a stop of the server on "
                  : "",

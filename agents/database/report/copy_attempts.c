@@ -65,7 +65,8 @@ void copy_attempts_fail(const struct ocf *ocf, const char *cause)
     load(ocf, &attempts);
     attempts.failed++;
     snprintf(attempts.cause, sizeof attempts.cause, "%s", cause);
-    ocf_log(ocf, LOG_WARNING, "the copy failed, and starts again: %s", cause);
+    ocf_log(ocf, LOG_WARNING, "the attempt failed, and another follows: %s",
+            cause);
     save(&attempts, BETWEEN);
 }
 

@@ -52,9 +52,9 @@ static const struct {
     [STATE_DIVERGED] = {"diverged", FINAL | HAS_DIVERGED,
                         IS_EMPTY | MEMBERSHIP | QUALITY,
                         "It has writes that the database's history lacks."},
-    [STATE_COPYING] = {"copying", 0,
-                       FINAL | IS_EMPTY | HAS_DIVERGED | MEMBERSHIP | QUALITY,
-                       "Its data are being replaced by a whole copy."},
+    [STATE_COPYING] =
+        {"copying", 0, FINAL | IS_EMPTY | HAS_DIVERGED | MEMBERSHIP | QUALITY,
+         "Its data are being rewound, or replaced by a whole copy."},
     [STATE_FOREIGN] = {"foreign", FINAL | HAS_DIVERGED | IS_FOREIGN,
                        CONTESTS | IS_EMPTY | MEMBERSHIP | QUALITY,
                        "Its data may not be this database's. They stay "

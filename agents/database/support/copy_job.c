@@ -14,7 +14,7 @@ static bool has_failed(const struct database *database,
 {
     if (!smallfile_read_line(&job->dir, "failed", cause, DRIVER_TROUBLE_BYTES))
         return false;
-    database_trouble(database, "the last copy failed: %s", cause);
+    database_trouble(database, "the last attempt failed: %s", cause);
     return true;
 }
 
@@ -52,7 +52,7 @@ int copy_job_advance(const struct database *database,
     if (rc != 0 || job->held)
         return rc != 0 ? rc : EINPROGRESS;
     ocf_log(database->ocf, LOG_NOTICE,
-            "the copy is complete: it replaces the data");
+            "all data have arrived, and are put in place");
     copy_attempts_complete(database->ocf);
     return program_end(database->ocf) != OCF_SUCCESS ||
            job->swap(job->context) != 0;
