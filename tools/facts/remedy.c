@@ -26,7 +26,7 @@ static const struct remedy {
 
     {"pgsql", COPY_ATTEMPTS_OUTRUN, KEEP_WAL},
     /* A standby site uses no slot. */
-    {"pgsql", SITE_NODE ": requested WAL segment",
+    {"pgsql", SITE_NODE ": ERROR:  requested WAL segment",
      " To avoid the next copy, raise wal_keep_size on every node of both "
      "sites, so that it covers the longest cut."},
     {"pgsql", "has already been removed", KEEP_WAL},
