@@ -39,7 +39,7 @@ mutant_tests += tests/ocf/run-pgsql-backlog tests/ocf/run-mysql-backlog
 mutant_tests += tests/ocf/run-pgsql-settings
 mutant_tests += tests/ocf/run-pgsql-full-disk tests/ocf/run-pgsql-lost-slots
 mutant_tests += tests/ocf/run-outdated
-mutant_tests += tests/ocf/run-pgsql-versions tests/ocf/run-pgsql-twins tests/ocf/run-pgsql-causes
+mutant_tests += tests/ocf/run-pgsql-versions tests/ocf/run-pgsql-twins
 mutant_tests += tests/ocf/run-pgsql-rejoin tests/ocf/run-pgsql-adoption
 mutant_tests += tests/ocf/run-mysql-inventory tests/ocf/run-redis-inventory
 mutant_tests += tests/ocf/run-mysql-leave tests/ocf/run-pgsql-leave tests/ocf/run-redis-leave
@@ -47,6 +47,7 @@ mutant_tests += tests/ocf/run-mysql-leave tests/ocf/run-pgsql-leave tests/ocf/ru
 long_tests = \
 	tests/database/run-site-mutants \
 	tests/ocf/run-pgsql-sites \
+	tests/ocf/run-pgsql-causes \
 	tests/ocf/run-copy-loops \
 	tests/ocf/run-applications \
 	tests/ocf/run-details \
