@@ -89,7 +89,8 @@ static const char *const site_settings[] = {"max_connections",
 static const char all_settings[] =
     "WITH f AS (SELECT DISTINCT ON (1) lower(name) AS name, setting AS given "
     "FROM pg_file_settings WHERE " PGSQL_PATHS_NOT_REPEATED " OR "
-    "name NOT IN ('max_wal_senders', 'wal_keep_size') "
+    "(name, setting) NOT IN (('max_wal_senders', '20'), ('wal_keep_size', "
+    "'1GB')) "
     "ORDER BY 1, " PGSQL_PATHS_NOT_REPEATED ", seqno DESC) "
     "SELECT name, current_setting(name) AS value, "
     "coalesce(given, boot_val) AS configured, passed_limit::int, "
@@ -219,10 +220,12 @@ static void add_setting(const struct pgsql_session *session, bool held,
                raised = held && pgsql_conn_number(conn, "passed_limit") == 1,
                pending = raised ? would_limit_change(session, name)
                                 : is_pending(session, name);
-    /* A held server is promoted by a restart. */
+    /* A standby may be promoted by a restart. */
     const char *as_primary = pgsql_conn_text(
-        conn,
-        of_session || raised || (held && pending) ? "configured" : "value");
+        conn, of_session || raised ||
+                      (pending && !pgsql_start_is_primary(&session->paths))
+                  ? "configured"
+                  : "value");
 
     if (pending)
         settings_add_pending(settings, name);

@@ -16,6 +16,7 @@
 enum {
     NAME_BYTES = 96,
     SHOWN_MAX = 200,
+    AS_PRIMARY_BYTES = 800,
     KEY_BYTES = 64,
     STARTED_BYTES = 256 * 1024
 };
@@ -154,26 +155,30 @@ static bool is_same(const char *one, const char *other)
                : strcasecmp(one, other) == 0;
 }
 
-static bool may_show(const char *name, const char *value, bool plain)
+static bool may_show(const struct setting *setting)
 {
     static const char *const secrets[] = {
         "*pass",  "*password", "*passwd*",  "*passphrase", "*auth", "*secret*",
         "*token", "*salt",     "*[._-]key", "*[._-]pin",   NULL};
     double number;
 
-    if (strlen(value) > SHOWN_MAX ||
-        fnmatch("*[[:cntrl:]]*", value, 0) != FNM_NOMATCH)
+    if (strlen(setting->value) > SHOWN_MAX ||
+        fnmatch("*[[:cntrl:]]*", setting->value, 0) != FNM_NOMATCH)
         return false;
-    return value[0] == '\0' || (!settings_match(secrets, name) &&
-                                (plain || read_number(value, &number)));
+    return setting->value[0] == '\0' ||
+           (!settings_match(secrets, setting->name) &&
+            (setting->plain || read_number(setting->value, &number)));
 }
 
 void settings_add_as_primary(struct settings *settings, const char *name,
                              const char *value)
 {
+    char text[AS_PRIMARY_BYTES];
+
+    snprintf(text, sizeof text, "%.*s", (int)strcspn(value, "\n"), value);
     if (is_name(name))
         buf_printf(&settings->remarks, SETTINGS_AS_PRIMARY " %s %s\n", name,
-                   may_show(name, value, true) ? value : "(hidden)");
+                   text);
 }
 
 void settings_select_as_primary(const char *report, struct buf *text)
@@ -255,7 +260,7 @@ void settings_print(struct settings *settings, const struct ocf *ocf,
     cluster_secret(key, sizeof key);
     for (const struct setting *at = settings->running; at != NULL;
          at = at->next) {
-        if (may_show(at->name, at->value, at->plain))
+        if (may_show(at))
             buf_printf(text, "setting %s %s\n", at->name, at->value);
         else
             print_hidden(at, key, text);
