@@ -203,11 +203,16 @@ static bool would_limit_change(const struct pgsql_session *session,
 /* The query cannot tell the agent's default on the command line from the administrator's option. */
 static bool is_pending(const struct pgsql_session *session, const char *name)
 {
-    static const char *const option[] = {"*wal[-_]keep[-_]size=*", NULL};
+    static const char *const keep[] = {"*wal[-_]keep[-_]size=*", NULL},
+                             *const senders[] = {"*max[-_]wal[-_]senders=*",
+                                                 NULL};
+    const char *options = ocf_text(session->ocf, PGSQL_START_OPT);
 
     return pgsql_conn_number(session->conn, "pending") == 1 &&
            !(strcmp(name, "wal_keep_size") == 0 &&
-             settings_match(option, ocf_text(session->ocf, PGSQL_START_OPT)));
+             settings_match(keep, options)) &&
+           !(strcmp(name, "max_wal_senders") == 0 &&
+             settings_match(senders, options));
 }
 
 /* The current row of all_settings. `held`: it is a standby that was started with a raised limit. */
@@ -220,12 +225,10 @@ static void add_setting(const struct pgsql_session *session, bool held,
                raised = held && pgsql_conn_number(conn, "passed_limit") == 1,
                pending = raised ? would_limit_change(session, name)
                                 : is_pending(session, name);
-    /* A standby may be promoted by a restart. */
+    /* A held server is promoted by a restart. */
     const char *as_primary = pgsql_conn_text(
-        conn, of_session || raised ||
-                      (pending && !pgsql_start_is_primary(&session->paths))
-                  ? "configured"
-                  : "value");
+        conn,
+        of_session || raised || (held && pending) ? "configured" : "value");
 
     if (pending)
         settings_add_pending(settings, name);
