@@ -2,7 +2,7 @@
  *
  *   sites [--seeds COUNT] [--first SEED] [--stop] [--trace]
  *
- * A run pairs the sites, moves twice, and then has rounds of faults, after each of which all must
+ * A run pairs the sites, moves back and forth, and then has rounds of faults, after each of which all must
  * become well. At the end, the standby site loses its record.
  */
 #include <inttypes.h>
@@ -224,6 +224,7 @@ static void lose_record(struct site *site)
 
 static void run_seed(uint64_t seed)
 {
+    const int moves = seed % 8 == 2 ? POSITION_AUTHORS + 2 : 2;
     struct site *active;
 
     memset(&world, 0, sizeof world);
@@ -245,7 +246,7 @@ static void run_seed(uint64_t seed)
     active = become_well();
     world.calm = true;
     world.sites[0].copies = world.sites[1].copies = 0;
-    for (int i = 0; i < 2; i++) {
+    for (int i = 0; i < moves && world.broken == NULL; i++) {
         model_order(active, SITE_ORDER_MOVE, NULL);
         active = site_servers_other(active);
         if (become_well() != active ||
