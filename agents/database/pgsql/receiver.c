@@ -147,7 +147,8 @@ bool pgsql_receiver_is_abandoned(const struct pgsql_session *session,
            trouble[0] == '\0';
 }
 
-/* An author names one history, so positions that meet are right. */
+/* An author names one history, so positions that meet are right. A WAL receiver asks for the history file of
+ * each later timeline, and a source that is a copy has only the newest ones. */
 int pgsql_receiver_is_behind(void *context, const char *node,
                              const struct position *own,
                              const struct position *theirs)
@@ -157,18 +158,22 @@ int pgsql_receiver_is_behind(void *context, const char *node,
     enum pgsql_receiver_origin origin;
     const char *history = NULL;
     struct pgsql_libpq *conn;
-    unsigned timeline;
+    unsigned timeline, next;
     uint64_t lsn;
     int rc = 1;
 
     if (position_has(theirs, own))
         return 0;
+    next = timeline_of(own) + 1;
     conn = connect_to(session, node, &origin, trouble);
     if (origin == PGSQL_RECEIVER_OTHER)
         return ENODATA;
-    if (conn != NULL && pgsql_libpq_identify(conn, &timeline, &lsn))
+    if (conn != NULL && pgsql_libpq_identify(conn, &timeline, &lsn) &&
+        (timeline <= next || pgsql_libpq_history(conn, next) != NULL))
         history = timeline > 1 ? pgsql_libpq_history(conn, timeline) : "";
-    if (history != NULL)
+    if (conn != NULL && pgsql_libpq_lacks_file(conn))
+        rc = ENODATA;
+    else if (history != NULL)
         rc = pgsql_position_is_in_history(own, timeline, lsn, history)
                  ? 0
                  : ENODATA;
