@@ -438,6 +438,9 @@ static int rebuild(void *context, const char *node,
     mysql_conn_close(session->conn);
     session->conn = NULL;
     rc = mysql_session_await(session);
+    /* Without the time to record this copy, the next call would begin another one. */
+    if (rc == 0 && budget_is_spent(session->database, BUDGET_STOP))
+        return EINPROGRESS;
     if (rc == 0)
         mysql_copy_claim(session->ocf);
     return rc;
