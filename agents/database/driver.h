@@ -213,7 +213,8 @@ struct driver {
      * (details.h). It changes nothing, and sets no reason. May be NULL. */
     void (*describe)(void *context, struct details *details);
 
-    /* With a second site, after each read of the record, and so before `monitor` in a monitor. May be NULL. */
+    /* With a second site, after each read of the record, and so before the server starts, and before
+     * `monitor` in a monitor. May be NULL. */
     void (*note_site)(void *context, const struct record_site *site);
 
     /* After a relay's `monitor`: sets what it knows of *lag. `theirs` is a recent position of the other
@@ -223,8 +224,8 @@ struct driver {
 
     /* At a standby site, if the positions `own` and `theirs` may have forgotten the answer: asks the server of
      * `node` for all of its history. 0: it has every write of this one, which may be replicating. ENODATA: it
-     * lacks some. Otherwise that is not known. It changes nothing, and sets no reason. NULL only if the
-     * driver has no second site. */
+     * lacks some, or cannot continue them. Otherwise that is not known. It changes nothing, and sets no reason.
+     * NULL only if the driver has no second site. */
     int (*is_behind)(void *context, const char *node,
                      const struct position *own, const struct position *theirs);
 

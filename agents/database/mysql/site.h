@@ -5,7 +5,7 @@
  *   so that its standbys, and after a move the other site, continue from its binary log.
  *
  *   Both sites may have the same node ids. A source disconnects a replica when another one has its
- *   server_id, and a replica skips writes with its own. So one site uses the upper half of the ids.
+ *   server_id, and a replica skips writes and log headers with its own. So one site uses the upper half of the ids.
  *   The GTID domain is that of the history, and terms have different names.
  *
  * INVARIANTS (tests/ocf/run-mysql-sites)
