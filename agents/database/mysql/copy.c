@@ -367,10 +367,15 @@ bool mysql_copy_is_new(const struct ocf *ocf)
     return mysql_paths_has(ocf, MYSQL_IN_DATA, MYSQL_COPY_NOTE);
 }
 
-bool mysql_copy_claim(const struct ocf *ocf)
+bool mysql_copy_is_complete(const struct ocf *ocf)
 {
-    return mysql_paths_has(ocf, MYSQL_IN_DATA, COPIED) &&
-           mysql_paths_remove(ocf, MYSQL_IN_DATA, COPIED) == 0;
+    return mysql_paths_has(ocf, MYSQL_IN_DATA, COPIED);
+}
+
+int mysql_copy_forget(const struct ocf *ocf)
+{
+    return mysql_copy_is_complete(ocf) &&
+           mysql_paths_remove(ocf, MYSQL_IN_DATA, COPIED) != 0;
 }
 
 static int set_gtid_state(const struct ocf *ocf, struct mysql_conn *conn)

@@ -51,8 +51,9 @@ bool mysql_copy_is_new(const struct ocf *ocf);
 int mysql_copy_continue(const struct database *database,
                         struct mysql_conn *conn);
 
-/* Whether mysql_copy_continue has succeeded since the last call. */
-bool mysql_copy_claim(const struct ocf *ocf);
+/* Whether mysql_copy_continue has succeeded since mysql_copy_forget, which returns 0, or 1 with a reason. */
+bool mysql_copy_is_complete(const struct ocf *ocf);
+int mysql_copy_forget(const struct ocf *ocf);
 
 /* Moves the contents of MYSQL_COPY_DIRECTORY/new to their places. Returns an enum ocf_exit. */
 int mysql_copy_swap(const struct ocf *ocf);

@@ -237,7 +237,7 @@ static int change_source(struct mysql_session *session, const char *node)
 /* Otherwise a later rebuild would mistake the leftover copy for its own. */
 static int drop_copy(const struct mysql_session *session)
 {
-    mysql_copy_claim(session->ocf);
+    mysql_copy_forget(session->ocf);
     return mysql_copy_clean_up(session->ocf);
 }
 
@@ -418,14 +418,24 @@ static int follow(void *context, const char *node)
 
 /* --- full copies --- */
 
+/* Without the time to record this copy, the next call would begin another one. */
+static int end_copy(const struct mysql_session *session)
+{
+    if (budget_is_spent(session->database, BUDGET_STOP))
+        return EINPROGRESS;
+    return mysql_copy_forget(session->ocf);
+}
+
 static int rebuild(void *context, const char *node,
                    char ticket[RECORD_TICKET_BYTES])
 {
     struct mysql_session *session = context;
     int rc = mysql_session_connect(session);
 
-    if (rc != 0 || mysql_copy_claim(session->ocf))
+    if (rc != 0)
         return rc;
+    if (mysql_copy_is_complete(session->ocf))
+        return end_copy(session);
     rc = mysql_copy_receive(session, node, ticket);
     if (rc == ENOSPC) {
         rc = mysql_session_start_empty(session);
@@ -438,12 +448,7 @@ static int rebuild(void *context, const char *node,
     mysql_conn_close(session->conn);
     session->conn = NULL;
     rc = mysql_session_await(session);
-    /* Without the time to record this copy, the next call would begin another one. */
-    if (rc == 0 && budget_is_spent(session->database, BUDGET_STOP))
-        return EINPROGRESS;
-    if (rc == 0)
-        mysql_copy_claim(session->ocf);
-    return rc;
+    return rc != 0 ? rc : end_copy(session);
 }
 
 /* MariaDB. A copy takes its position from gtid_slave_pos too, which a dump with --gtid sets to that
