@@ -213,8 +213,7 @@ struct driver {
      * (details.h). It changes nothing, and sets no reason. May be NULL. */
     void (*describe)(void *context, struct details *details);
 
-    /* With a second site, after each read of the record, and so before the server starts, and before
-     * `monitor` in a monitor. May be NULL. */
+    /* With a second site, after each read of the record, and so before `monitor` in a monitor. May be NULL. */
     void (*note_site)(void *context, const struct record_site *site);
 
     /* After a relay's `monitor`: sets what it knows of *lag. `theirs` is a recent position of the other

@@ -199,10 +199,6 @@ static int start_server(struct action *action)
         record_store_group.write_health(&action->store, action->self, NULL);
         details_withdraw(&action->store, action->self);
     }
-    if (known && record.site.role != SITE_NONE &&
-        action->kind->driver->note_site != NULL)
-        action->kind->driver->note_site(action->failover.driver_context,
-                                        &record.site);
     return action->kind->begin(action->failover.driver_context,
                                was_replaced(&record, action->self));
 }

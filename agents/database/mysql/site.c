@@ -43,7 +43,7 @@ unsigned mysql_site_server_id(const struct database *database)
            MYSQL_GTID_NODE(database->self_id, is_noted(database->ocf, SIDE));
 }
 
-/* A connection may keep the id that it began with. */
+/* A connection may keep the id that it began with, and the header of the binary log has it too. */
 bool mysql_site_correct_id(const struct database *database,
                            struct mysql_conn *conn)
 {
@@ -53,7 +53,8 @@ bool mysql_site_correct_id(const struct database *database,
 
     return mysql_conn_count(conn, "SELECT @@GLOBAL.server_id") == id ||
            (mysql_conn_exec(conn, "SET GLOBAL server_id=%u", id) &&
-            mysql_clients_kill(conn, MYSQL_CLIENTS_ALL));
+            mysql_clients_kill(conn, MYSQL_CLIENTS_ALL) &&
+            mysql_conn_exec(conn, "FLUSH LOCAL BINARY LOGS"));
 }
 
 /* --- the relay --- */
