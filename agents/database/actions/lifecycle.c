@@ -239,6 +239,9 @@ int lifecycle_start(struct ocf *ocf)
         if (program.state == PROGRAM_STOPPED)
             contact_note_start(&action);
         events_note_start(&action);
+        /* For the driver's note_site, before the server logs its backlog. */
+        if (action.failover.site != NULL)
+            failover_read_record(&action.failover, &(struct record){.term = 0});
         result = failover_demote(&action.failover, false);
         result = result == FAILOVER_DONE
                      ? monitor_standby(&action)

@@ -210,6 +210,9 @@ void failover_hand_over(struct failover *failover, const char *node);
 /* As fitness_opens_unaided. */
 bool failover_opens_unaided(struct failover *failover, const char *node);
 
+/* Returns what struct record_store returns. It also calls the driver's `note_site`. */
+int failover_read_record(struct failover *failover, struct record *record);
+
 /* With `site`, on any node and beside any action; they leave the server alone. The first acts on a report that
  * the other site has sent, the second makes this site's, and the third exchanges them. False: the
  * record cannot be read or written. */

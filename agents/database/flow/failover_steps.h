@@ -19,7 +19,6 @@
 /* --- failover.c --- */
 
 /* These return what struct record_store returns. */
-int failover_read_record(struct failover *failover, struct record *record);
 int failover_write_record(struct failover *failover, enum state_event event,
                           const struct record *old,
                           const struct record *record);

@@ -35,7 +35,7 @@
  *   unique           kept_writes     only they have some writes, and are kept under this name; always
  *   rate             copy            a copy's bytes per second; always
  *   note             `swap`          the donor's gtid_binlog_state; until mysql_copy_continue
- *   copied           copy            that has succeeded; until mysql_copy_claim
+ *   copied           copy            that has succeeded; until mysql_copy_forget
  *   unused           backup          the GTID of a copy; until it is used
  *   restored         `receive`       the data are from copy_command (backup adds the GTID); always
  *   plain            handback        the GTID domain and the names of the logs; until they are configured
