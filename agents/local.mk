@@ -53,6 +53,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/common/instance.c agents/common/instance.h \
 	agents/common/launch.c agents/common/launch.h \
 	agents/common/library.c agents/common/library.h \
+	agents/common/lost_monitor.c agents/common/lost_monitor.h \
 	agents/common/names.c agents/common/names.h \
 	agents/common/netns.c agents/common/netns.h \
 	agents/common/nodes.c agents/common/nodes.h \

@@ -10,8 +10,7 @@
 #include "lib/ocf.h"
 #include "lib/places.h"
 
-/* After any of these Pacemaker restarts its monitors. */
-static bool restarts_monitors(const char *action)
+bool first_monitor_follows(const char *action)
 {
     static const char *const actions[] = {"start", "stop", "promote", "demote",
                                           "reload-agent"};
@@ -20,7 +19,8 @@ static bool restarts_monitors(const char *action)
         if (strcmp(action, actions[i]) == 0)
             return true;
     }
-    return false;
+    return strcmp(action, "monitor") == 0 && ocf_meta("interval", 0) == 0 &&
+           getenv("OCF_RESKEY_CRM_meta_on_node") != NULL;
 }
 
 /* Has the monitor of that interval answered before? From now on it has. */
@@ -52,7 +52,7 @@ int first_monitor(const char *action, int code)
         snprintf(path, sizeof path, "%s/%s.monitors", paths_run_dir(),
                  resource) >= (int)sizeof path)
         return code;
-    if (restarts_monitors(action))
+    if (first_monitor_follows(action))
         unlink(path);
     if (strcmp(action, "monitor") != 0 || interval == NULL ||
         atoi(interval) == 0 || has_answered(path, interval))

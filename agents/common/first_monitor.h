@@ -6,10 +6,15 @@
  *   answer after another action is "running", and the next one reports the real state.
  *
  *   RUN_DIR/RESOURCE.monitors has the intervals, in ms, of the monitors that have
- *   answered since the last start, stop, promote, demote or reload-agent.
+ *   answered since the last probe, start, stop, promote, demote or reload-agent.
  */
 #ifndef HOTWARM_AGENTS_COMMON_FIRST_MONITOR_H
 #define HOTWARM_AGENTS_COMMON_FIRST_MONITOR_H
+
+#include <stdbool.h>
+
+/* Whether Pacemaker starts its monitors anew after that action. */
+bool first_monitor_follows(const char *action);
 
 /* The code that Pacemaker is given for an action that ended with `code`. */
 int first_monitor(const char *action, int code);

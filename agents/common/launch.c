@@ -10,8 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "agents/common/as_user.h"
@@ -240,4 +242,26 @@ int launch_run(const struct ocf *ocf, char *const *argv)
 int launch_run_as(const struct ocf *ocf, char *const *argv, uid_t uid)
 {
     return run(ocf, argv, &uid);
+}
+
+void launch_self(const char *name)
+{
+    struct launch launch;
+
+    if (launch_start(&launch, (char *[]){(char *)"/proc/self/exe", (char *)name,
+                                         NULL}) == 0)
+        launch_end(&launch);
+}
+
+bool launch_become_daemon(const char *name)
+{
+    prctl(PR_SET_NAME, name);
+    if (daemon(0, 0) != 0)
+        return false;
+    for (char **variable = environ; *variable != NULL; variable++) {
+        if (strncmp(*variable, "OCF_", 4) == 0)
+            memset(*variable, 0, strlen(*variable));
+    }
+    openlog(name, LOG_PID, LOG_DAEMON);
+    return true;
 }

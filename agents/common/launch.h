@@ -61,4 +61,11 @@ int launch_start_as(struct launch *launch, char *const *argv, uid_t uid,
 /* launch_run in the same way. */
 int launch_run_as(const struct ocf *ocf, char *const *argv, uid_t uid);
 
+/* Starts the agents' binary with the argument `name`, and does not wait for it. */
+void launch_self(const char *name);
+
+/* For such a process: becomes a daemon of that name, with syslog, and without the parameters of
+ * the action that has started it, which may be secret. */
+bool launch_become_daemon(const char *name);
+
 #endif

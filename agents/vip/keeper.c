@@ -9,7 +9,6 @@
 #include <sys/file.h>
 #include <sys/inotify.h>
 #include <sys/param.h>
-#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -294,15 +293,6 @@ static void serve(DIR *dir, const char *path)
         step(&keeper);
 }
 
-/* The parameters of whichever resource has started it may have passwords. */
-static void erase_parameters(void)
-{
-    for (char **variable = environ; *variable != NULL; variable++) {
-        if (strncmp(*variable, "OCF_", 4) == 0)
-            memset(*variable, 0, strlen(*variable));
-    }
-}
-
 int keeper_main(void)
 {
     /* Unlike SIG_IGN, this does not pass to the actions that it starts. */
@@ -311,13 +301,10 @@ int keeper_main(void)
     char path[PATH_MAX];
     DIR *dir = opendir(held_dir(path));
 
-    prctl(PR_SET_NAME, KEEPER_NAME);
     if (dir != NULL && flock(dirfd(dir), LOCK_EX | LOCK_NB) == 0 &&
-        daemon(0, 0) == 0) {
-        erase_parameters();
+        launch_become_daemon(KEEPER_NAME)) {
         sigaction(SIGCHLD, &no_zombies, NULL);
         setpriority(PRIO_PROCESS, 0, NICE);
-        openlog(KEEPER_NAME, LOG_PID, LOG_DAEMON);
         serve(dir, path);
     }
     _exit(EXIT_SUCCESS);
@@ -326,7 +313,6 @@ int keeper_main(void)
 void keeper_tend(void)
 {
     char path[PATH_MAX];
-    struct launch launch;
     DIR *dir = opendir(held_dir(path));
     bool starts;
 
@@ -336,10 +322,8 @@ void keeper_tend(void)
         starts = is_needed(dir) && flock(dirfd(dir), LOCK_EX | LOCK_NB) == 0;
         closedir(dir);
     }
-    if (starts &&
-        launch_start(&launch, (char *[]){(char *)"/proc/self/exe",
-                                         (char *)KEEPER_NAME, NULL}) == 0)
-        launch_end(&launch);
+    if (starts)
+        launch_self(KEEPER_NAME);
 }
 
 bool keeper_is_idle(void)

@@ -87,10 +87,8 @@ static void find_trouble(struct sites *sites)
                  "The other site has not been heard for %" PRIu64 " s.",
                  age_ms(other) / 1000);
     else if (!sites->reported)
-        snprintf(
-            text, size,
-            "No promoted node of this site has reported lately. If maintenance "
-            "has ended, resume its monitor with pcs resource cleanup.");
+        snprintf(text, size,
+                 "No promoted node of this site has reported lately.");
     else if (fault_of(faulty) != NULL)
         snprintf(text, size, "%s site %s%s%s.",
                  faulty == own ? "This" : "The other", fault_of(faulty),

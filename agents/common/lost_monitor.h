@@ -1,0 +1,30 @@
+/* lost_monitor: gets back a recurring monitor that Pacemaker does not resume after maintenance.
+ *
+ * WHAT
+ *   Maintenance mode cancels the monitors. A degraded result stays in the history as the last
+ *   failure, and the scheduler takes that entry for the monitor itself, so it starts no new one.
+ *   No action follows in which the agent could notice that, so a process does: when the monitor
+ *   has not ended for longer than its interval and time-out, and Pacemaker manages the resource
+ *   and is idle, it runs `crm_resource --refresh` for this node.
+ *
+ *      RUN_DIR/RESOURCE.degraded/INTERVAL
+ *          exists from a degraded result until an action after which Pacemaker starts its
+ *          monitors anew. Each run of that monitor touches it. The process holds a lock on it,
+ *          and ends when it is gone.
+ *
+ * INVARIANTS (tests/cluster/one-primary)
+ *   Nothing is refreshed during maintenance. No action waits for the process.
+ */
+#ifndef HOTWARM_AGENTS_COMMON_LOST_MONITOR_H
+#define HOTWARM_AGENTS_COMMON_LOST_MONITOR_H
+
+/* With this argument, the agents' binary calls lost_monitor_main. */
+#define LOST_MONITOR_NAME "hotwarm-resume"
+
+/* After each action, with the code that Pacemaker is given. */
+void lost_monitor_note(const char *action, int code);
+
+/* With the environment of a recurring monitor. */
+int lost_monitor_main(void);
+
+#endif
