@@ -66,6 +66,10 @@ void model_store(struct site *site, const struct record *record)
         if (site->nodes[i].older && record->site.role != SITE_NONE)
             model_breaks("the new format begins beside an older agent");
     }
+    for (size_t i = 0; i < record->count; i++) {
+        if (world.sound && record->nodes[i].foreign)
+            model_breaks("a healthy node is foreign");
+    }
     if (record->site.role != SITE_NONE && strncmp(text, "format 1", 8) == 0)
         model_breaks("an older agent may open a standby site");
 }

@@ -104,9 +104,10 @@ void site_servers_isolate(struct site_node *node)
 static void find_position(const struct site_node *node,
                           struct position *position)
 {
+    const size_t most = world.sets ? POSITION_FULL - 1 : POSITION_AUTHORS;
+
     *position = (struct position){0};
-    for (size_t i = node->len; i > 0 && position->count < POSITION_AUTHORS;
-         i--) {
+    for (size_t i = node->len; i > 0 && position->count < most; i--) {
         struct position_part *part = &position->parts[position->count];
 
         if (i < node->len && node->log[i].author == node->log[i - 1].author)
@@ -115,6 +116,13 @@ static void find_position(const struct site_node *node,
                  node->log[i - 1].author);
         part->last = i;
         position->count++;
+    }
+    if (world.sets && node->len > 0) {
+        struct position_part *summary = &position->parts[position->count++];
+
+        snprintf(summary->author, sizeof summary->author, POSITION_INEXACT "%u",
+                 node->log[node->len - 1].id);
+        summary->last = node->len;
     }
 }
 

@@ -55,6 +55,8 @@ struct world {
     struct site sites[2];
     bool faults, cut;
     bool calm;  /* nothing has failed since all was well */
+    bool sets;  /* positions are whole sets */
+    bool sound; /* no node has a reason to be foreign */
     bool split; /* the site that was given up was not turned off */
     size_t
         told; /* clients count on so many writes, the last of which is told_id */

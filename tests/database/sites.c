@@ -135,6 +135,20 @@ static void doubt_histories(struct site *site, const struct site_node *primary)
     model.depth = 0;
 }
 
+/* Each of them has a write. */
+static void pass_terms(struct site *active, unsigned terms)
+{
+    for (unsigned i = 0; i < terms && world.broken == NULL; i++) {
+        model_run(model_promoted(active), DEMOTE);
+        const unsigned before = world.last_id;
+
+        for (int j = 0; j < WELL_STEPS && world.told_id <= before; j++)
+            model_step();
+        if (world.told_id <= before)
+            model_breaks("the active site does not serve on its own");
+    }
+}
+
 /* The standby site misses as many. Its servers or its agents may be the first to notice the end of the cut. */
 static void miss_authors(struct site *active)
 {
@@ -142,20 +156,64 @@ static void miss_authors(struct site *active)
 
     world.cut = true;
     standby->copies = 0;
-    for (int i = 0; i <= POSITION_AUTHORS && world.broken == NULL; i++) {
-        model_run(model_promoted(active), DEMOTE);
-        const unsigned before = world.last_id;
-
-        for (int j = 0; j < WELL_STEPS && world.told_id <= before; j++)
-            model_step();
-        if (world.told_id <= before)
-            model_breaks("the active site does not serve during a cut");
-    }
+    pass_terms(active, POSITION_AUTHORS + 1);
     if (model_chance(2) == 0)
         doubt_histories(standby, model_promoted(active));
     become_well();
     if (standby->copies > 0)
         model_breaks("a site takes a copy although the log continues its data");
+}
+
+/* All servers work, and no agent looks. */
+static void replicate(bool writes)
+{
+    for (unsigned i = 0; i < 3 * 2 * NODES; i++) {
+        struct site_node *node = &world.sites[i % 2].nodes[i / 2 % NODES];
+
+        if (writes || !node->open)
+            site_servers_work(node);
+    }
+}
+
+/* A node of either site is off, or the standby site is off or cut, for about as many terms as a position
+ * names. The node's next monitor may come only after it has caught up, and after a move. */
+static struct site *return_late(struct site *active, unsigned terms)
+{
+    struct site *standby = site_servers_other(active),
+                *site = model_chance(3) == 0 ? active : standby;
+    struct site_node *node = &site->nodes[model_chance(site->count)];
+    const bool alone = !node->promoted && (site == active || model_chance(2));
+
+    if (site == active && !alone)
+        return active;
+    world.sound = true;
+    if (alone)
+        model_end_server(node, true);
+    else if (model_chance(2) == 0)
+        model_turn_off(site);
+    node->busy = node->offline = alone;
+    world.cut = !alone;
+    pass_terms(active, terms);
+    node->busy = node->offline = world.cut = site->off = false;
+    model.depth = DEPTH;
+    if (!node->runs) {
+        node->runs = true;
+        model_run(node, START);
+    }
+    for (unsigned i = alone + model_chance(2); i > 0; i--)
+        model_run(node, MONITOR);
+    replicate(model_chance(2) == 0);
+    if (model_chance(3) == 0)
+        model_order(active, SITE_ORDER_MOVE, NULL);
+    model.depth = 0;
+    node->busy = !node->promoted;
+    for (unsigned i = model_chance(2) * FAULT_STEPS; i > 0; i--)
+        model_step();
+    node->busy = false;
+    model_run(node, model_chance(2) == 0 || node->promoted ? MONITOR : NOTIFY);
+    active = become_well();
+    world.sound = false;
+    return active;
 }
 
 /* The relay fails while the sites are apart, and a node returns that has been off for long. */
@@ -231,6 +289,7 @@ static void run_seed(uint64_t seed)
     memset(&model, 0, sizeof model);
     model.random = seed * 0x9E3779B97F4A7C15U;
     model.driver = site_servers_driver;
+    world.sets = seed % 16 == 3;
     for (unsigned s = 0; s < 2; s++) {
         struct site *site = &world.sites[s];
 
@@ -258,6 +317,8 @@ static void run_seed(uint64_t seed)
         outlast_authors(active);
     if (seed % 8 == 1 && world.broken == NULL)
         miss_authors(active);
+    if ((seed % 8 == 2 || seed % 8 == 3) && world.broken == NULL)
+        active = return_late(active, 10 + (unsigned)(seed / 16 % 11));
     if (world.broken == NULL && site_servers_other(active)->count == NODES)
         return_stale(site_servers_other(active));
     for (int round = 0; round < ROUNDS && world.broken == NULL; round++) {

@@ -397,7 +397,7 @@ static int keep_following(struct failover *failover,
     *result = status->trouble[0] != '\0' ? FAILOVER_WAITS : FAILOVER_DONE;
     if (members_confirm(&next, failover->self, &status->position) ||
         note_first_write(&next, failover->self, status) ||
-        site_note_member(&next, failover->self, &status->position) ||
+        members_note(&next, failover->self, &status->position) ||
         compat_note_imports(record_find(&next, failover->self),
                             &status->position))
         return failover_write_record(failover, STATE_ON_UPDATE, record, &next);

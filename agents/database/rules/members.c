@@ -151,3 +151,17 @@ bool members_settle(struct record *record)
     }
     return true;
 }
+
+bool members_note(struct record *record, const char *self,
+                  const struct position *position)
+{
+    struct record_node *own = record_find(record, self);
+
+    if ((record->site.role == SITE_NONE &&
+         position_has(position, &own->position)) ||
+        position_has(&own->position, &record->base) ||
+        !position_has(position, &record->base))
+        return false;
+    own->position = *position;
+    return true;
+}

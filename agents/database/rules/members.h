@@ -59,4 +59,10 @@ void members_cancel(struct record *record);
 bool members_confirm(struct record *record, const char *self,
                      const struct position *position);
 
+/* For the member `self`, which follows: records a position that has reached the term's base, if the last one
+ * might not identify its data after this term. That is so if it has forgotten the last one's authors, and with
+ * a second site, where a member stays through any number of moves without a report. */
+bool members_note(struct record *record, const char *self,
+                  const struct position *position);
+
 #endif

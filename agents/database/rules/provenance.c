@@ -29,7 +29,22 @@ static bool is_known(const struct record *record, const struct record_node *own,
     return position_has(&record->base, position);
 }
 
-/* Between two monitors, a standby site may replicate through more terms than a position names. */
+/* Whether replication can have taken the node from its last report to `position`, through any number of terms. */
+static bool may_have_caught_up(const struct record *record,
+                               const struct record_node *node,
+                               const struct position *position)
+{
+    if (node->final)
+        return false;
+    /* It has joined behind the base. A site that takes over also has followers from an earlier term. */
+    if ((node->term == record->term || record->site.role != SITE_NONE) &&
+        !position_has(record_had(node), &record->base) &&
+        position_has(position, &record->base))
+        return true;
+    return site_is_standby(record) && !position_has(&record->base, position);
+}
+
+/* Between two monitors, a position may forget the authors of the last one. */
 bool provenance_has_lost(const struct record *record,
                          const struct record_node *node,
                          const struct position *position)
@@ -37,10 +52,9 @@ bool provenance_has_lost(const struct record *record,
     const struct position *had = record_had(node);
 
     return !position_has(position, had) &&
-           !(site_is_standby(record) && !node->final &&
-             position->count >= POSITION_FULL &&
+           !(position->count >= POSITION_FULL &&
              position_find(position, had->parts[0].author) == NULL &&
-             !position_has(&record->base, position));
+             may_have_caught_up(record, node, position));
 }
 
 /* Whether the data have an import that the database may lack. No log can show what is in it. */

@@ -7,8 +7,10 @@
  *
  * INVARIANTS (tests/unit/agents/database/rules/test_decision.c, tests/database/model)
  *   Data that somebody put in the place of a node's are never HISTORY, unless the record
- *   knows every write in them. The exception is a node of a standby site that has not been isolated,
- *   if its position is too far from the last one to compare. A copy there keeps the node's own writes.
+ *   knows every write in them. The exception is a node that has not been isolated, if its position is
+ *   too far from the last one to compare, and:
+ *     - it is at a standby site, where a copy keeps the node's own writes; or
+ *     - it has reached the term's base since. Without a second site, it must have joined in this term.
  *   Data with an import (position.h) that the term's primary did not make or inherit are foreign.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_RULES_PROVENANCE_H

@@ -409,16 +409,3 @@ bool site_take(struct record *record, const struct position *position,
     record->site.move++;
     return true;
 }
-
-bool site_note_member(struct record *record, const char *self,
-                      const struct position *position)
-{
-    struct record_node *own = record_find(record, self);
-
-    if (record->site.role == SITE_NONE ||
-        position_has(&own->position, &record->base) ||
-        !position_has(position, &record->base))
-        return false;
-    own->position = *position;
-    return true;
-}

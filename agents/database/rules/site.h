@@ -145,9 +145,4 @@ void site_begin_relay(struct record *record, const char *self);
 bool site_take(struct record *record, const struct position *position,
                const bool gone[RECORD_NODES]);
 
-/* For the member `self`, which follows. Those that stay through moves never report, and after as many as a
- * position has authors, their data would count as foreign. True: *record has changed. */
-bool site_note_member(struct record *record, const char *self,
-                      const struct position *position);
-
 #endif

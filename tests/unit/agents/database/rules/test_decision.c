@@ -770,6 +770,97 @@ static void only_a_standby_site_replicates_beyond_its_authors(void **state)
     assert_false(report("a", LATER_TERMS ",17:17", PLAIN)->foreign);
 }
 
+/* After `writes` of the ten writes of term `term`, as a position of that kind has it. */
+static const char *after_term(unsigned term, unsigned writes, bool whole)
+{
+    static char text[POSITION_TEXT_BYTES];
+    const size_t most = whole ? POSITION_FULL - 1 : POSITION_AUTHORS;
+    struct position position = {0};
+
+    for (unsigned i = term; i > 0 && position.count < most; i--) {
+        struct position_part *part = &position.parts[position.count++];
+
+        snprintf(part->author, sizeof part->author, "%u", i);
+        part->last = 10 * (i - 1) + (i == term ? writes : 10);
+    }
+    if (whole) {
+        struct position_part *summary = &position.parts[position.count++];
+
+        summary->last = position.parts[0].last;
+        snprintf(summary->author, sizeof summary->author, POSITION_INEXACT "%u",
+                 (unsigned)summary->last);
+    }
+    position_print(&position, text);
+    return text;
+}
+
+/* b has been off since term 2. False: it needs a copy. */
+static bool rejoins(unsigned term, bool whole)
+{
+    char lines[1024];
+    const char *base = after_term(term - 1, 10, whole);
+
+    snprintf(lines, sizeof lines,
+             "term %u\nprimary a\nacks 0\nbase %s\nnode a %u - %s\n"
+             "node b 2 - 1:10\n",
+             term, base, term, base);
+    given(lines);
+    assert_false(report("b", after_term(2, 5, whole), PLAIN)->foreign);
+    if (join("b", after_term(2, 5, whole)) != VERDICT_GO)
+        return false;
+    record = decision.next;
+    return true;
+}
+
+static void a_node_may_forget_its_authors_as_it_catches_up(void **state)
+{
+    (void)state;
+    for (unsigned i = 0; i < 2 * 11; i++) {
+        const unsigned term = 12 + i / 2;
+        const bool whole = i % 2;
+        struct position position;
+
+        assert_int_equal(rejoins(term, whole), term <= (whole ? 15 : 18));
+        if (!rejoins(term, whole))
+            continue;
+        assert_false(report("b", after_term(term, 5, whole), PLAIN)->foreign);
+        assert_false(record_get(&record, "b")->unconfirmed);
+        /* It has joined under an earlier relay, and its site has taken over. */
+        rejoins(term, whole);
+        record.site.role = SITE_ACTIVE;
+        record_find(&record, "b")->term--;
+        assert_false(report("b", after_term(term, 5, whole), PLAIN)->foreign);
+        /* It misses the end of the term, with a write that the next primary lacks. */
+        rejoins(term, whole);
+        assert_true(position_parse(after_term(term, 2, whole), &position));
+        members_note(&record, "b", &position);
+        record.term++;
+        record.base = position;
+        assert_false(report("b", after_term(term, 5, whole), PLAIN)->foreign);
+    }
+}
+
+static void replaced_data_are_foreign_after_many_terms(void **state)
+{
+    (void)state;
+    /* They lack the base. */
+    assert_true(rejoins(18, false));
+    assert_true(report("b", after_term(50, 5, false), PLAIN)->foreign);
+    /* The node was isolated. */
+    assert_true(rejoins(18, false));
+    report("b", after_term(2, 5, false), PLAIN);
+    assert_true(report("b", after_term(18, 5, false), PLAIN)->foreign);
+    /* It has not followed this primary. */
+    assert_true(rejoins(18, false));
+    record_find(&record, "b")->term--;
+    assert_true(report("b", after_term(18, 5, false), PLAIN)->foreign);
+    /* They continue the base, but not the node's later writes. */
+    assert_true(rejoins(18, false));
+    assert_int_equal(join("b", after_term(18, 5, false)), VERDICT_GO);
+    record = decision.next;
+    assert_true(report("b", "99:171,17:170," LATER_TERMS, PLAIN)->foreign);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -815,6 +906,8 @@ int main(void)
         cmocka_unit_test(a_nofailover_node_is_only_a_source),
         cmocka_unit_test(nosync_and_leaving_members_are_not_waited_for),
         cmocka_unit_test(only_a_standby_site_replicates_beyond_its_authors),
+        cmocka_unit_test(a_node_may_forget_its_authors_as_it_catches_up),
+        cmocka_unit_test(replaced_data_are_foreign_after_many_terms),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
