@@ -34,10 +34,13 @@ static bool may_have_caught_up(const struct record *record,
                                const struct record_node *node,
                                const struct position *position)
 {
+    /* A node goes on replicating while its site gets a new relay, and then takes over. */
+    uint64_t unseen_terms = record->site.role != SITE_NONE ? 2 : 0;
+
     if (node->final)
         return false;
-    /* It has joined behind the base. A site that takes over also has followers from an earlier term. */
-    if ((node->term == record->term || record->site.role != SITE_NONE) &&
+    /* It has joined behind the base. */
+    if (node->term + unseen_terms >= record->term &&
         !position_has(record_had(node), &record->base) &&
         position_has(position, &record->base))
         return true;

@@ -10,7 +10,7 @@
  *   knows every write in them. The exception is a node that has not been isolated, if its position is
  *   too far from the last one to compare, and:
  *     - it is at a standby site, where a copy keeps the node's own writes; or
- *     - it has reached the term's base since. Without a second site, it must have joined in this term.
+ *     - it has joined in this term, and reached the base since. With a second site, the two terms before count too.
  *   Data with an import (position.h) that the term's primary did not make or inherit are foreign.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_RULES_PROVENANCE_H

@@ -854,6 +854,11 @@ static void replaced_data_are_foreign_after_many_terms(void **state)
     assert_true(rejoins(18, false));
     record_find(&record, "b")->term--;
     assert_true(report("b", after_term(18, 5, false), PLAIN)->foreign);
+    /* Nor any other lately, at a site that may always have been active. */
+    assert_true(rejoins(18, false));
+    record.site.role = SITE_ACTIVE;
+    record_find(&record, "b")->term -= 3;
+    assert_true(report("b", after_term(18, 5, false), PLAIN)->foreign);
     /* They continue the base, but not the node's later writes. */
     assert_true(rejoins(18, false));
     assert_int_equal(join("b", after_term(18, 5, false)), VERDICT_GO);
