@@ -515,10 +515,10 @@ static void on_order(const struct turn *turn)
     enum resident_state before = core->state;
 
     plan_next_step(turn);
-    if (order.final) {
-        core->facts &= ~(core->last_step.facts & STEP_LAPSED);
+    if (order.counted)
+        core->facts &= ~(unsigned)STEP_LAPSED;
+    if (order.final)
         emit(turn, RESIDENT_WATCH_SERVER, (uint64_t)order.server);
-    }
     if (order.order == FAILOVER_KEEP)
         return;
     fire(turn, order.order == FAILOVER_HOLD && core->last_step.covered

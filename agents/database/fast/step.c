@@ -178,19 +178,15 @@ static bool pause_for_others(void *context)
 }
 
 /* Each false alarm doubles the lease, until there has been none for an hour. */
-static uint64_t lease_ms(struct step *step, bool counts)
+static uint64_t lease_ms(struct step *step)
 {
     struct record_store_conn *store = &step->action.store;
     const struct ocf *ocf = step->action.ocf;
     uint64_t ms = (uint64_t)ocf_number(ocf, DATABASE_LEASE);
     const char *key = GROUP_KEY(store, ALARMS_KEY, NULL);
-    long alarms;
+    long alarms =
+        strtol(record_store_text(GROUP_ASK(store, "GET", key)), NULL, 10);
 
-    if (counts) {
-        GROUP_ASK(store, "INCR", key);
-        GROUP_ASK(store, "EXPIRE", key, ALARMS_LAST_S);
-    }
-    alarms = strtol(record_store_text(GROUP_ASK(store, "GET", key)), NULL, 10);
     for (long i = 0; i < alarms && i < DOUBLINGS; i++)
         ms *= 2;
     return ms < LEASE_MAX_MS ? ms : LEASE_MAX_MS;
@@ -202,6 +198,24 @@ static void say(const void *bytes, size_t len)
 {
     if (write(STDOUT_FILENO, bytes, len) != (ssize_t)len)
         exit(OCF_ERR_GENERIC);
+}
+
+/* Before the step has the turn: if a successor has taken over, an action soon ends the holder. */
+static void count_alarm(struct step *step)
+{
+    struct record_store_conn *store = &step->action.store;
+    const char *key = GROUP_KEY(store, ALARMS_KEY, NULL);
+    const struct step_order counted = {.order = FAILOVER_KEEP, .counted = true};
+
+    if ((step->facts & STEP_LAPSED) == 0 || GROUP_ASK(store, "MULTI") == NULL)
+        return;
+    /* A write that gets no answer may still count, so it is not repeated. */
+    say(&counted, sizeof counted);
+    store->deadline_ms = ocf_now_ms() + ANSWER_MS;
+    GROUP_ASK(store, "INCR", key);
+    GROUP_ASK(store, "EXPIRE", key, ALARMS_LAST_S);
+    GROUP_ASK(store, "EXEC");
+    store->deadline_ms = ocf_now_ms() + RECORD_MS;
 }
 
 /* Meanwhile the resident process must not compete for the lease. */
@@ -417,7 +431,7 @@ static void run_with_turn(struct step *step, struct record *record)
             explain(step, record);
         if (!record->ending && *record_successor(record) == '\0')
             note_watch(step);
-        step->order.lease_ms = lease_ms(step, (step->facts & STEP_LAPSED) != 0);
+        step->order.lease_ms = lease_ms(step);
         step->order.final = true;
         program_look(action->ocf, &program);
         step->order.server = program.state == PROGRAM_RUNS ? program.pid : 0;
@@ -463,6 +477,8 @@ int step_run(struct ocf *ocf)
         turn_yield(false);
     if ((step.facts & STEP_CLOSED) != 0)
         action_note_reopening(&step.action, 0);
+    if (!would_hang(&step))
+        count_alarm(&step);
     if (!would_hang(&step) &&
         turn_take(ocf, is_awaited(&step, &record) ? TURN_AWAITED : TURN_ROUTINE,
                   ocf_now_ms() + (step.lease.vacant ? RECORD_MS : TURN_MS))) {

@@ -39,7 +39,8 @@ enum step_fact {
 struct step_order {
     enum failover_order order;
     bool wanted;   /* failover=fast */
-    bool final;    /* the step has done its work, and has counted a lapse */
+    bool final;    /* the step has done its work */
+    bool counted;  /* it counts STEP_LAPSED as a false alarm */
     bool again;    /* another one is needed soon */
     bool followed; /* the standby is connecting to a primary */
     bool applying; /* because the standby has a backlog, which is no error */

@@ -296,10 +296,27 @@ static void a_step_from_before_a_lapse_admits_no_clients(void **state)
     assert_int_equal(core.state, RESIDENT_VERIFYING);
     assert_string_equal(tick_after(0), "step");
     assert_true(last_value() & STEP_LAPSED);
+    say((struct step_order){.order = FAILOVER_KEEP, .counted = true});
     finish_step(FAILOVER_HOLD);
     assert_string_equal(tick_after(0), "arm ask");
     assert_string_equal(answer(BACKED), "open end");
     tell(RESIDENT_ON_RENEWED);
+    begin_step();
+    assert_false(last_value() & STEP_LAPSED);
+}
+
+static void a_lapse_is_passed_on_until_a_step_has_counted_it(void **state)
+{
+    (void)state;
+    begin_serving(FIRST);
+    tick_after(VALID_MS);
+    answer(BACKED);
+    assert_string_equal(tell(RESIDENT_ON_RENEWED), "step");
+    finish_step(FAILOVER_BARRED);
+    begin_step();
+    assert_true(last_value() & STEP_LAPSED);
+    say((struct step_order){.order = FAILOVER_KEEP, .counted = true});
+    tell(RESIDENT_ON_STEP_END);
     begin_step();
     assert_false(last_value() & STEP_LAPSED);
 }
@@ -600,6 +617,7 @@ int main(void)
         cmocka_unit_test(a_primary_renews_while_a_step_hangs),
         cmocka_unit_test(a_lease_counts_from_the_request),
         cmocka_unit_test(a_step_from_before_a_lapse_admits_no_clients),
+        cmocka_unit_test(a_lapse_is_passed_on_until_a_step_has_counted_it),
         cmocka_unit_test(a_barred_primary_keeps_its_filter_and_asks_no_more),
         cmocka_unit_test(a_filter_that_fails_is_not_opened_and_is_reported),
         cmocka_unit_test(a_probe_needs_no_filter_and_its_lease_carries_over),
