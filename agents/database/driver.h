@@ -302,7 +302,7 @@ struct database_kind {
 
     /* For the pulse, several times a second: connects as a new client, and returns when the server
      * has answered, or at `until_ms`. It does not wait for one that is loading. False: a refusal,
-     * which the server may log. It changes nothing, and sets no reason. */
+     * which the server may log. It may remove a known cause of a hang, and sets no reason. */
     bool (*greet)(const struct ocf *ocf, uint64_t until_ms);
     bool forks; /* a process for each client, so that `greet` is costly */
 

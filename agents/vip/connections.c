@@ -19,11 +19,16 @@
 /* In the other two states, the client has acknowledged the end. */
 #define OPEN (CONNECTED & ~(1U << TCP_FIN_WAIT2 | 1U << TCP_TIME_WAIT))
 
+/* Four retransmissions take at least three seconds. */
+enum { SILENT_RETRANSMISSIONS = 4 };
+
 struct search {
     uint32_t states;
     const struct ip *own, *other; /* the two ends; NULL: any */
     uint16_t port; /* not 0: of the other end, and only those of `uid` */
     uid_t uid;
+    uint16_t own_port; /* not 0: of this end */
+    bool silent;       /* only those that get no answer */
     bool abandoned;   /* none if the node has `own` */
     struct buf found; /* of struct inet_diag_msg */
 };
@@ -50,7 +55,10 @@ static void take_socket(const struct nlmsghdr *message, void *data)
     if ((search->own == NULL || ip_equal(search->own, &own)) &&
         (search->other == NULL || ip_equal(search->other, &other)) &&
         (search->port == 0 || (search->port == ntohs(socket->id.idiag_dport) &&
-                               search->uid == socket->idiag_uid)))
+                               search->uid == socket->idiag_uid)) &&
+        (search->own_port == 0 ||
+         search->own_port == ntohs(socket->id.idiag_sport)) &&
+        (!search->silent || socket->idiag_retrans >= SILENT_RETRANSMISSIONS))
         buf_bytes(&search->found, socket, sizeof *socket);
 }
 
@@ -144,6 +152,17 @@ int connections_abort_attempts(uid_t uid, const struct ip *host, uint16_t port)
     unsigned ended;
 
     return end_all(&search, &ended);
+}
+
+int connections_end_silent(uid_t uid, const struct peer *peer, unsigned *ended)
+{
+    struct search search = {.states = 1U << TCP_ESTABLISHED,
+                            .port = peer->port,
+                            .uid = uid,
+                            .own_port = peer->own_port,
+                            .silent = true};
+
+    return end_all(&search, ended);
 }
 
 int connections_list(struct mnl_socket *diag, const struct ip *ip,

@@ -17,6 +17,10 @@ int connections_end_abandoned(const struct ip *ip, unsigned *ended);
 /* Likewise, those of programs on this node that have connected to `ip`. */
 int connections_end_clients(const struct ip *ip, unsigned *ended);
 
+/* Likewise, that user's connection between the two ports of `peer`, if the other end has not
+ * answered for some seconds. */
+int connections_end_silent(uid_t uid, const struct peer *peer, unsigned *ended);
+
 /* Makes that user's pending attempts to connect to `port` of `host` fail. A zeroed one means any
  * host. Returns likewise. */
 int connections_abort_attempts(uid_t uid, const struct ip *host, uint16_t port);

@@ -60,6 +60,7 @@
  *   init.sql, port   login           the --init-file; the reserved port; renewed by a start
  *   listeners        listeners       the server's other ports; renewed by a start
  *   logs             pulse           a path in each directory with a log; renewed by a start
+ *   replicas         pulse           the ports of their connections; renewed by the primary's monitor
  *   accounts         account         what the accounts were last created from
  *   hotwarm.host.*   hosts           as above; hosts.tried has when names were last resolved
  *   events-paused    events          the agent keeps the scheduler off; until a promotion or start

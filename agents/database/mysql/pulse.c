@@ -1,20 +1,86 @@
 #include "agents/database/mysql/pulse.h"
 
 #include <libgen.h>
+#include <stdlib.h>
+#include <string.h>
+#include <syslog.h>
 
 #include "agents/database/mysql/login.h"
+#include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/start.h"
 #include "agents/database/mysql/user.h"
+#include "agents/vip/connections.h"
+#include "lib/overdue.h"
 
-enum { LOGS = 3 };
+enum { LOGS = 3, PATIENCE_MS = 300, PORTS_BYTES = 1024 };
 
-static const char FILE_NAME[] = "logs";
+static const char FILE_NAME[] = "logs", REPLICAS_FILE[] = "replicas";
+
+void mysql_pulse_note_replicas(const struct ocf *ocf, struct mysql_conn *conn)
+{
+    char noted[PORTS_BYTES];
+
+    mysql_paths_read(ocf, MYSQL_IN_RUN, REPLICAS_FILE, noted, sizeof noted);
+    if (mysql_conn_exec(
+            conn,
+            "SELECT GROUP_CONCAT(SUBSTRING_INDEX(host, ':', -1) ORDER BY id "
+            "SEPARATOR ' ') AS ports FROM information_schema.processlist "
+            "WHERE command LIKE 'Binlog Dump%%'") &&
+        strcmp(noted, mysql_conn_text(conn, "ports")) != 0)
+        mysql_paths_write(ocf, MYSQL_IN_RUN, REPLICAS_FILE,
+                          mysql_conn_text(conn, "ports"));
+}
+
+struct replicas {
+    uid_t uid;
+    uint16_t own_port;
+    char ports[PORTS_BYTES];
+    unsigned ended;
+};
+
+/* When a semi-synchronous standby connects again, MariaDB ends its old connection. For that it waits,
+ * and accepts no client, until anything arrives from a standby. After a cut, that can take minutes. */
+static void end_silent(void *context)
+{
+    struct replicas *replicas = context;
+
+    for (char *rest = replicas->ports; rest != NULL;) {
+        const struct peer peer = {
+            .port = (uint16_t)strtoul(strsep(&rest, " "), NULL, 10),
+            .own_port = replicas->own_port};
+        unsigned ended = 0;
+
+        if (peer.port != 0)
+            connections_end_silent(replicas->uid, &peer, &ended);
+        replicas->ended += ended;
+    }
+}
 
 /* A connection that ends before its login would be logged, and counted as an error. */
 bool mysql_pulse_greet(const struct ocf *ocf, uint64_t until_ms)
 {
-    return mysql_start_is_pending(ocf) || mysql_login_try(ocf, until_ms);
+    struct replicas replicas = {
+        .own_port = (uint16_t)ocf_number(ocf, MYSQL_REPLICATION_PORT)};
+    struct overdue overdue;
+    bool answered;
+
+    if (mysql_start_is_pending(ocf))
+        return true;
+    mysql_paths_read(ocf, MYSQL_IN_RUN, REPLICAS_FILE, replicas.ports,
+                     sizeof replicas.ports);
+    if (replicas.ports[0] == '\0')
+        return mysql_login_try(ocf, until_ms);
+    replicas.uid = mysql_user_id(ocf);
+    overdue_begin(&overdue, ocf_now_ms() + PATIENCE_MS, end_silent, &replicas);
+    answered = mysql_login_try(ocf, until_ms);
+    overdue_end(&overdue);
+    if (replicas.ended > 0)
+        ocf_log(ocf, LOG_NOTICE,
+                "the server was slow to answer, so %u silent connections of "
+                "replicas were reset",
+                replicas.ended);
+    return answered;
 }
 
 int mysql_pulse_note_logs(const struct ocf *ocf, struct mysql_conn *conn,

@@ -12,4 +12,8 @@ uid_t mysql_pulse_list_disks(const struct ocf *ocf, struct argv *directories);
 int mysql_pulse_note_logs(const struct ocf *ocf, struct mysql_conn *conn,
                           bool started);
 
+/* On a semi-synchronous MariaDB primary: notes which connections are those of replicas. If a greeting
+ * gets no answer, the silent ones are reset. */
+void mysql_pulse_note_replicas(const struct ocf *ocf, struct mysql_conn *conn);
+
 #endif

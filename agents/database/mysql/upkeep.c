@@ -16,6 +16,7 @@
 #include "agents/database/mysql/overrides.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
+#include "agents/database/mysql/pulse.h"
 #include "agents/database/mysql/site.h"
 #include "agents/database/mysql/source.h"
 #include "agents/database/mysql/status.h"
@@ -101,6 +102,8 @@ static int tend_primary(struct mysql_session *session,
         check_binlog_reset(ocf, conn, &status->position);
     mysql_status_acks(session, status);
     probe_acks(session, status);
+    if (mysql_conn_is_mariadb(conn) && status->acks > 0)
+        mysql_pulse_note_replicas(ocf, conn);
     if (mysql_errant_is_promoted(ocf, conn)) {
         /* An earlier version may have promoted it. */
         mysql_tail_note(ocf, conn);
