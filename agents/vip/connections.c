@@ -29,8 +29,8 @@ struct search {
     uid_t uid;
     uint16_t own_port; /* not 0: of this end */
     bool silent;       /* only those that get no answer */
-    bool abandoned;   /* none if the node has `own` */
-    struct buf found; /* of struct inet_diag_msg */
+    bool abandoned;    /* none if the node has `own` */
+    struct buf found;  /* of struct inet_diag_msg */
 };
 
 /* A program that listens for IPv6 gets IPv4 connections too, as ::ffff:a.b.c.d. */
