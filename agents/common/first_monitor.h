@@ -13,7 +13,7 @@
 
 #include <stdbool.h>
 
-/* Whether Pacemaker starts its monitors anew after that action. */
+/* Whether Pacemaker restarts the monitors after that action. */
 bool first_monitor_follows(const char *action);
 
 /* The code that Pacemaker is given for an action that ended with `code`. */

@@ -8,9 +8,9 @@
  *   and is idle, it runs `crm_resource --refresh` for this node.
  *
  *      RUN_DIR/RESOURCE.degraded/INTERVAL
- *          exists from a degraded result until an action after which Pacemaker starts its
- *          monitors anew. Each run of that monitor touches it. The process holds a lock on it,
- *          and ends when it is gone.
+ *          A degraded result creates this file, and each later run of that monitor touches it.
+ *          An action that restarts the monitors removes it (first_monitor_follows). The process
+ *          locks the file, and ends when the file is gone.
  *
  * INVARIANTS (tests/cluster/one-primary)
  *   Nothing is refreshed during maintenance. No action waits for the process.
