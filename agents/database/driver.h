@@ -306,8 +306,8 @@ struct database_kind {
     bool (*greet)(const struct ocf *ocf, uint64_t until_ms);
     bool forks; /* a process for each client, so that `greet` is costly */
 
-    /* For the pulse: adds the directories that a commit needs, without asking the server. They need
-     * not exist. Returns the server's user. */
+    /* For the pulse and startup_flush: adds the directories that a commit needs, without asking the
+     * server. They need not exist. Returns the server's user. */
     uid_t (*list_disks)(const struct ocf *ocf, struct argv *directories);
 
     /* The main process of a server that runs on this resource's data (unmanaged_find), or

@@ -22,6 +22,7 @@
 #include "agents/database/report/events.h"
 #include "agents/database/rules/node_list.h"
 #include "agents/database/site/link.h"
+#include "agents/database/support/startup.h"
 
 enum {
     /* How long a start waits for a server that is loading, without and with a primary
@@ -236,6 +237,7 @@ int lifecycle_start(struct ocf *ocf)
         failover_report_restore(&action.failover) != FAILOVER_DONE)
         ocf_log(ocf, LOG_WARNING, "%s", action.store.why);
     if (code == OCF_SUCCESS) {
+        startup_flush(&action.database);
         if (program.state == PROGRAM_STOPPED)
             contact_note_start(&action);
         events_note_start(&action);

@@ -7,6 +7,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "agents/common/argv.h"
 #include "agents/common/launch.h"
 #include "agents/common/paths.h"
 #include "agents/database/support/last_error.h"
@@ -39,6 +40,34 @@ int startup_await(const struct database *database, const uint64_t *until_ms,
              state == STARTUP_LOADING ? LOADING_PAUSE_MS : SILENT_PAUSE_MS);
     }
     return 0;
+}
+
+/* A directory that does not exist yet stands for its parent. Links lead to tablespaces. */
+static const char flush_script[] =
+    "for dir; do [ -e \"$dir\" ] || dir=${dir%/*}; "
+    "find -L \"$dir\" -maxdepth 2 -type d -readable -printf '%D %p\\0'; "
+    "done 2>/dev/null | sort -znu | cut -zd ' ' -f 2- | xargs -0r sync -f";
+
+void startup_flush(const struct database *database)
+{
+    const struct database_kind *kind = ocf_kind(database->ocf);
+    struct launch launch = {.ended = false};
+    struct argv argv = {0};
+
+    argv_add_text(&argv, "/bin/sh -c");
+    argv_add(&argv, "%s", flush_script);
+    argv_add(&argv, "sh");
+    const uid_t uid = kind->list_disks(database->ocf, &argv);
+    const uint64_t now = ocf_now_ms(), until = database->progress_ms;
+
+    if (launch_start_as(&launch, argv.words, uid, -1) == 0) {
+        launch_poll(&launch, now < until ? (int)(until - now) : 0);
+        launch_end(&launch);
+    }
+    if (!launch.ended || launch.status != 0)
+        ocf_log(database->ocf, LOG_NOTICE,
+                "the data are not flushed to the disk yet. %s", launch.line);
+    argv_free(&argv);
 }
 
 /* A new directory has the cluster's label, and a confined server could not write to it. */

@@ -21,6 +21,11 @@ typedef enum startup_state startup_probe(void *context,
 int startup_await(const struct database *database, const uint64_t *until_ms,
                   startup_probe *probe, void *context);
 
+/* Flushes the file systems of the server's data. A server takes the files that it finds for durable,
+ * but a restore by hand may have left them in the page cache. After progress_ms, the flush
+ * goes on in the background. */
+void startup_flush(const struct database *database);
+
 /* Creates a missing directory for the server's socket, as /run is empty after a boot. Root
  * gives it to `user`, so `path` must not come from a file that this user can write. It gets
  * the label that SELinux has for that path. */
