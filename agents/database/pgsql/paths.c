@@ -173,6 +173,14 @@ static void find_config(const struct ocf *ocf, struct pgsql_paths *paths)
         paths->config[0] = '\0';
 }
 
+static bool is_version_damaged(const struct pgsql_paths *paths)
+{
+    char text[16];
+
+    return smallfile_read(&paths->dir, "PG_VERSION", text, sizeof text) &&
+           strtoul(text, NULL, 10) == 0;
+}
+
 int pgsql_paths_find(const struct ocf *ocf, struct pgsql_paths *paths)
 {
     const char *name = ocf_text(ocf, PGSQL_PGDBA);
@@ -196,6 +204,11 @@ int pgsql_paths_find(const struct ocf *ocf, struct pgsql_paths *paths)
         if (ocf_given(ocf, PGSQL_PGCTL))
             ocf_reason(ocf, "pgctl=\"%.80s\": postgres is not in its directory",
                        ocf_text(ocf, PGSQL_PGCTL));
+        else if (is_version_damaged(paths))
+            ocf_reason(ocf,
+                       "%.60s/PG_VERSION is damaged: restore the data, or "
+                       "move them away for a copy",
+                       paths->data);
         else
             ocf_reason(ocf,
                        "cannot find postgres for the data in %.60s: install "
