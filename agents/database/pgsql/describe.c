@@ -82,8 +82,8 @@ static const char *const site_settings[] = {"max_connections",
 
 /* Reading pg_file_settings makes this backend set pending_restart, also without a reload. It
  * does that even for what the command line overrides. Of those, only the limits that the start
- * has raised can still take effect. The agent's least max_wal_senders and its default
- * wal_keep_size hide a later value in the files from the server.
+ * has raised can still take effect. The agent's least max_wal_senders, its default wal_keep_size
+ * and its synchronous_commit hide a later value in the files from the server.
  *
  * `configured` is the value of the options or else the files, as it is spelled there. */
 static const char all_settings[] =
@@ -100,7 +100,11 @@ static const char all_settings[] =
     "OR passed_limit) OR name = 'max_wal_senders' AND setting = '20' "
     "AND given ~ '^(2[1-9]|[3-9][0-9]|[0-9]{3,})$' "
     "OR name = 'wal_keep_size' AND source = 'command line' "
-    "AND given !~ '^ *(0+ *([kMGT]?B)?|1 *GB|1024 *(MB)?) *$'"
+    "AND given !~ '^ *(0+ *([kMGT]?B)?|1 *GB|1024 *(MB)?) *$' "
+    "OR name = 'synchronous_commit' AND (given ~* 'remote_apply') <> "
+    "coalesce((SELECT setting ~* 'remote_apply' FROM pg_file_settings "
+    "WHERE lower(name) = 'synchronous_commit' AND " PGSQL_PATHS_NOT_REPEATED
+    " ORDER BY seqno DESC LIMIT 1), false)"
     ")::int AS pending FROM pg_settings LEFT JOIN f USING (name), "
     "LATERAL (SELECT source = 'command line' "
     "AND name ~ " PGSQL_STANDBY_SETTINGS_LIMITS " AND (name, setting) <> "
@@ -203,16 +207,20 @@ static bool would_limit_change(const struct pgsql_session *session,
 /* The query cannot tell the agent's default on the command line from the administrator's option. */
 static bool is_pending(const struct pgsql_session *session, const char *name)
 {
-    static const char *const keep[] = {"*wal[-_]keep[-_]size=*", NULL},
-                             *const senders[] = {"*max[-_]wal[-_]senders=*",
-                                                 NULL};
-    const char *options = ocf_text(session->ocf, PGSQL_START_OPT);
+    static const struct {
+        const char *name, *option;
+    } passed[] = {{"wal_keep_size", "*wal[-_]keep[-_]size=*"},
+                  {"max_wal_senders", "*max[-_]wal[-_]senders=*"},
+                  {"synchronous_commit", "*synchronous[-_]commit=*"}};
 
-    return pgsql_conn_number(session->conn, "pending") == 1 &&
-           !(strcmp(name, "wal_keep_size") == 0 &&
-             settings_match(keep, options)) &&
-           !(strcmp(name, "max_wal_senders") == 0 &&
-             settings_match(senders, options));
+    for (size_t i = 0; i < sizeof passed / sizeof passed[0]; i++) {
+        const char *const patterns[] = {passed[i].option, NULL};
+
+        if (strcmp(name, passed[i].name) == 0 &&
+            settings_match(patterns, ocf_text(session->ocf, PGSQL_START_OPT)))
+            return false;
+    }
+    return pgsql_conn_number(session->conn, "pending") == 1;
 }
 
 /* The current row of all_settings. `held`: it is a standby that was started with a raised limit. */

@@ -1,5 +1,6 @@
 #include "agents/database/pgsql/start.h"
 
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -230,11 +231,13 @@ static void add_missing(const struct pgsql_paths *paths, struct argv *argv)
     }
 }
 
-static bool has_word(const struct argv *argv, const char *word)
+/* The last option counts, in any of the server's spellings. */
+static bool has_remote_apply(const struct argv *argv)
 {
-    for (size_t i = 0; i < argv->count; i++) {
-        if (strcmp(argv->words[i], word) == 0)
-            return true;
+    for (size_t i = argv->count; i-- > 0;) {
+        if (fnmatch("?(--|-c)synchronous[-_]commit=*", argv->words[i],
+                    FNM_CASEFOLD | FNM_EXTMATCH) == 0)
+            return fnmatch("*=remote_apply", argv->words[i], FNM_CASEFOLD) == 0;
     }
     return false;
 }
@@ -258,8 +261,8 @@ static void add_required(const struct ocf *ocf, struct argv *argv)
         ADD_SETTING(argv, "%s", always[i]);
     if (pgsql_param_is_sync(ocf)) {
         ADD_SETTING(argv, "fsync=on");
-        if (!has_word(argv, "synchronous_commit=remote_apply"))
-            ADD_SETTING(argv, "synchronous_commit=on");
+        ADD_SETTING(argv, "synchronous_commit=%s",
+                    has_remote_apply(argv) ? "remote_apply" : "on");
     }
     if (ocf_given(ocf, PGSQL_ARCHIVE_CLEANUP))
         ADD_SETTING(argv, "archive_cleanup_command=%s",
