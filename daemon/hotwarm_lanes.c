@@ -302,14 +302,19 @@ static void call_answered(struct call *call)
 {
     char banner[sizeof(LANEIO_BANNER)] = "";
     ssize_t len = recv(call->fd, banner, strlen(LANEIO_BANNER), 0);
+    int error = errno;
 
+    /* An ICMP error that arrives during connect() wakes poll(), but recv() does not report it. */
+    if (len < 0 && error == EAGAIN)
+        getsockopt(call->fd, SOL_SOCKET, SO_ERROR, &error,
+                   &(socklen_t){sizeof error});
     if (len >= 0)
         call_end(call, strcmp(banner, LANEIO_BANNER) == 0
                            ? NULL
                            : "another program answers, or it refuses this "
                              "node's address");
-    else if (errno != EAGAIN)
-        call_end(call, strerror(errno));
+    else if (error != 0)
+        call_end(call, strerror(error));
 }
 
 /* ---- the loop ---- */
@@ -366,7 +371,7 @@ static void turn(struct helper *helper)
         struct call *call = &helper->calls[i];
         if (call->fd >= 0 && calls[i].revents != 0)
             call_answered(call);
-        else if (call->fd >= 0 && now_ms() >= call->due_ms)
+        if (call->fd >= 0 && now_ms() >= call->due_ms)
             call_end(call, "it does not answer");
     }
     if (fds[0].revents != 0)
