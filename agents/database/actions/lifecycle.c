@@ -237,10 +237,10 @@ int lifecycle_start(struct ocf *ocf)
         failover_report_restore(&action.failover) != FAILOVER_DONE)
         ocf_log(ocf, LOG_WARNING, "%s", action.store.why);
     if (code == OCF_SUCCESS) {
-        startup_flush(&action.database);
         if (program.state == PROGRAM_STOPPED)
             contact_note_start(&action);
         events_note_start(&action);
+        startup_flush(&action.database);
         /* For the driver's note_site, before the server logs its backlog. */
         if (action.failover.site != NULL)
             failover_read_record(&action.failover, &(struct record){.term = 0});
