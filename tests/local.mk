@@ -27,7 +27,7 @@ ocf_scripts = \
 	tests/ocf/run-vip-clients
 ocf_tests = tests/ocf/test_ctl $(ocf_scripts)
 # Most of their time is the servers', so they do not run in slow builds.
-mutant_tests += tests/ocf/run-mysql-adoption tests/ocf/run-mysql-copy tests/ocf/run-mysql-rules
+mutant_tests += tests/ocf/run-mysql-adoption tests/ocf/run-mysql-copy tests/ocf/run-mysql-relay-log tests/ocf/run-mysql-rules
 mutant_tests += tests/ocf/run-mysql-directories
 mutant_tests += tests/ocf/run-mysql-production
 mutant_tests += tests/ocf/run-mysql-settings tests/ocf/run-mysql-user

@@ -36,6 +36,7 @@ struct mysql_dialect {
 
     const char *received;    /* column of SHOW SLAVE STATUS */
     unsigned diverged_errno; /* error number of the IO thread */
+    unsigned unreadable_errno; /* of the SQL thread: a damaged relay log */
 
     /* Whether the GTIDs of the column `received` are applied. */
     bool (*has_applied)(struct mysql_conn *conn, const char *received);

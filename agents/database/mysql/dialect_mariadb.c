@@ -1,16 +1,9 @@
 #include "agents/database/mysql/dialect.h"
 
-#include <errno.h>
 #include <inttypes.h>
-#include <poll.h>
-#include <stdio.h>
-#include <string.h>
 
-#include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/position.h"
-#include "lib/ocf.h"
-
-enum { PAUSE_MS = 5, BLOCKED_MS = 1000, ER_GTID_STRICT_OUT_OF_ORDER = 1950 };
+#include "agents/database/mysql/relay_log.h"
 
 /* Since MariaDB 12, read_only is an enumeration. */
 static const char state[] =
@@ -39,83 +32,6 @@ static int64_t unapplied(const char *received, const struct position *applied)
         return -1;
     all = mysql_position_writes(&relayed);
     return all > done ? (int64_t)(all - done) : 0;
-}
-
-/* Whether the error is "An attempt was made to binlog GTID 0-1-7 which ...", for a transaction
- * that is already applied. */
-static bool is_duplicate(struct mysql_conn *conn)
-{
-    const char *text = strstr(mysql_conn_text(conn, "Last_SQL_Error"), "GTID ");
-    char gtid[MYSQL_GTID_BYTES];
-
-    return mysql_conn_number(conn, "Last_SQL_Errno") ==
-               ER_GTID_STRICT_OUT_OF_ORDER &&
-           text != NULL && sscanf(text, "GTID %63s", gtid) == 1 &&
-           has_write(conn, gtid);
-}
-
-static int apply_all(struct mysql_conn *conn, uint64_t until_ms)
-{
-    uint64_t check_ms = ocf_now_ms() + BLOCKED_MS;
-
-    while (mysql_conn_exec(conn, "SHOW SLAVE STATUS")) {
-        if (strncmp(mysql_conn_text(conn, "Slave_SQL_Running_State"),
-                    "Slave has read all relay log", 28) == 0)
-            return 0;
-        if (mysql_conn_number(conn, "Last_SQL_Errno") == 0 &&
-            ocf_now_ms() >= until_ms)
-            return EINPROGRESS;
-        if (mysql_conn_number(conn, "Last_SQL_Errno") == 0)
-            poll(NULL, 0, PAUSE_MS);
-        else if (!is_duplicate(conn) ||
-                 !mysql_conn_exec(conn,
-                                  "SET GLOBAL sql_slave_skip_counter=1") ||
-                 !mysql_conn_exec(conn, "START SLAVE SQL_THREAD"))
-            return 1;
-        if (ocf_now_ms() < check_ms)
-            continue;
-        if (mysql_clients_count(conn, MYSQL_CLIENTS_BLOCKED_REPLAY) > 0)
-            return EINPROGRESS;
-        check_ms = ocf_now_ms() + BLOCKED_MS;
-    }
-    return 1;
-}
-
-/* A plain START SLAVE would delete the relay log. So it is applied by a single thread, from
- * the saved file position, which may be slightly too early. Meanwhile master_connect_retry,
- * which is otherwise unused, stores the original slave_parallel_threads plus one. */
-static int recover_relay_log(struct mysql_conn *conn, uint64_t until_ms)
-{
-    bool resumed = strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") == 0;
-    bool runs = strcmp(mysql_conn_text(conn, "Slave_SQL_Running"), "Yes") == 0;
-    uint64_t position = mysql_conn_number(conn, "Relay_Log_Pos");
-    uint64_t threads = mysql_conn_number(conn, "Connect_Retry") - 1;
-    const char *file = mysql_conn_quoted(conn, "Relay_Log_File");
-    int rc;
-
-    if (!resumed) {
-        if (!mysql_conn_exec(conn,
-                             "SELECT @@slave_parallel_threads AS threads"))
-            return 1;
-        threads = mysql_conn_number(conn, "threads");
-        if (!mysql_conn_exec(conn,
-                             "CHANGE MASTER TO relay_log_file=%s, "
-                             "relay_log_pos=%" PRIu64 ", master_use_gtid=no, "
-                             "master_delay=0, master_connect_retry=%" PRIu64,
-                             file, position, threads + 1))
-            return 1;
-    }
-    rc =
-        runs || (mysql_conn_exec(conn, "SET GLOBAL slave_parallel_threads=0") &&
-                 mysql_conn_exec(conn, "START SLAVE SQL_THREAD"))
-            ? apply_all(conn, until_ms)
-            : 1;
-    if (rc == EINPROGRESS)
-        return rc;
-    return !mysql_conn_exec(conn, "STOP SLAVE") ||
-           !mysql_conn_exec(conn, "SET GLOBAL slave_parallel_threads=%" PRIu64,
-                            threads) ||
-           rc != 0;
 }
 
 /* Without verification, master_ssl uses TLS only if the source has it. */
@@ -191,9 +107,10 @@ const struct mysql_dialect mysql_dialect_mariadb = {
         "the binary log has over 12 GTID domains: use a single gtid_domain_id",
     .received = "Gtid_IO_Pos",
     .diverged_errno = 1236,
+    .unreadable_errno = 1594,
     .has_applied = has_write,
     .unapplied = unapplied,
-    .recover_relay_log = recover_relay_log,
+    .recover_relay_log = mysql_relay_log_recover,
     .end_delay = {"STOP SLAVE"},
     .set_read_only = "SET GLOBAL read_only=1",
     .hold = "SET GLOBAL TRANSACTION READ ONLY",

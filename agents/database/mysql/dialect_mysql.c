@@ -132,6 +132,7 @@ const struct mysql_dialect mysql_dialect_mysql = {
     .position_error = "cannot read gtid_executed",
     .received = "Retrieved_Gtid_Set",
     .diverged_errno = 13114,
+    .unreadable_errno = 13121,
     .has_applied = has_applied,
     .end_delay = {"START REPLICA IO_THREAD", "STOP REPLICA SQL_THREAD",
                   "CHANGE REPLICATION SOURCE TO source_delay=0"},

@@ -47,6 +47,7 @@ driver_sources += \
 	agents/database/mysql/position.c agents/database/mysql/position.h \
 	agents/database/mysql/pulse.c agents/database/mysql/pulse.h \
 	agents/database/mysql/read_only.c agents/database/mysql/read_only.h \
+	agents/database/mysql/relay_log.c agents/database/mysql/relay_log.h \
 	agents/database/mysql/disk_space.c agents/database/mysql/disk_space.h \
 	agents/database/mysql/session.c agents/database/mysql/session.h \
 	agents/database/mysql/shutdown.c agents/database/mysql/shutdown.h \

@@ -118,12 +118,16 @@ bool mysql_status_replication(const struct database *database,
     const uint64_t sql_errno = mysql_conn_number(conn, "Last_SQL_Errno");
     const uint64_t io_errno = mysql_conn_number(conn, "Last_IO_Errno");
     const bool io_stopped = mysql_source_is_stopped(conn, "IO");
+    /* A power cut can leave an unreadable end in the relay log. `follow` begins a new one. */
+    const bool torn = status->truncated && io_stopped &&
+                      sql_errno == dialect->unreadable_errno;
 
     snprintf(status->source, sizeof status->source, "%s",
              database_node(database, mysql_source_host(conn)));
     /* A transaction that can never be applied also means that the histories have diverged. */
-    status->refused = io_errno == dialect->diverged_errno ||
-                      (sql_errno != 0 && !is_transient(sql_errno, sql_error));
+    status->refused =
+        io_errno == dialect->diverged_errno ||
+        (sql_errno != 0 && !torn && !is_transient(sql_errno, sql_error));
     /* Starting again also gives the server the current password. */
     status->stopped =
         !status->refused &&

@@ -1,0 +1,18 @@
+/* relay_log: applies the relay log of a MariaDB standby whose replication is stopped.
+ *
+ * WHAT
+ *   A plain START SLAVE would delete that log, and with it acknowledged writes. So a single thread
+ *   applies it from the saved file position. After a crash, that can be a whole file too early.
+ *
+ * INVARIANTS (tests/ocf/run-mysql-relay-log)
+ *   Only transactions that the binary log has are skipped, and none is applied twice.
+ */
+#ifndef HOTWARM_AGENTS_DATABASE_MYSQL_RELAY_LOG_H
+#define HOTWARM_AGENTS_DATABASE_MYSQL_RELAY_LOG_H
+
+#include "agents/database/mysql/conn.h"
+
+/* The dialect's `recover_relay_log` (dialect.h). */
+int mysql_relay_log_recover(struct mysql_conn *conn, uint64_t until_ms);
+
+#endif
