@@ -139,6 +139,8 @@ static int monitor(void *context, struct driver_status *status)
                                      .refused = source != NULL &&
                                                 source->oldest > node->len,
                                      .acks = node->acks};
+    status->stray =
+        node->len > 0 && node->log[node->len - 1].author == STRAY_AUTHOR;
     memcpy(status->source, node->source, sizeof status->source);
     if (node->source[0] != '\0' && !continues(source, node))
         snprintf(status->trouble, sizeof status->trouble, "nothing comes");

@@ -13,6 +13,7 @@
 #include "agents/database/flow/failover.h"
 
 enum { NODES = 3, WRITES = 4096, NAMES = 4096 };
+enum { STRAY_AUTHOR = 1000000 }; /* of a write on a standby */
 
 struct site_node {
     struct site *site;

@@ -135,17 +135,22 @@ static void doubt_histories(struct site *site, const struct site_node *primary)
     model.depth = 0;
 }
 
+static void await_write(const char *law)
+{
+    const unsigned before = world.last_id;
+
+    for (int i = 0; i < WELL_STEPS && world.told_id <= before; i++)
+        model_step();
+    if (world.told_id <= before)
+        model_breaks(law);
+}
+
 /* Each of them has a write. */
 static void pass_terms(struct site *active, unsigned terms)
 {
     for (unsigned i = 0; i < terms && world.broken == NULL; i++) {
         model_run(model_promoted(active), DEMOTE);
-        const unsigned before = world.last_id;
-
-        for (int j = 0; j < WELL_STEPS && world.told_id <= before; j++)
-            model_step();
-        if (world.told_id <= before)
-            model_breaks("the active site does not serve on its own");
+        await_write("the active site does not serve on its own");
     }
 }
 
@@ -239,6 +244,39 @@ static void return_stale(struct site *site)
         model_breaks("a stale node is the relay beside a current one");
 }
 
+/* Somebody writes on the relay, and the offer arrives before its next monitor. */
+static struct site *move_to_stray(struct site *active)
+{
+    struct site_node *relay = model_promoted(site_servers_other(active));
+
+    relay->log[relay->len++] = (struct write){STRAY_AUTHOR, ++world.last_id};
+    replicate(true);
+    relay->busy = true;
+    model_order(active, SITE_ORDER_MOVE, NULL);
+    for (int i = 0; i < WELL_STEPS && active->record.site.role == SITE_CLOSING;
+         i++)
+        model_step();
+    relay->busy = false;
+    world.faults = model_chance(2) == 0;
+    if (world.faults)
+        run_steps();
+    else
+        await_write("a move to a site that needs a copy leaves both closed");
+    return become_well();
+}
+
+/* During a cut, the standby site starts with a backup of its record from before it gave up an offer. */
+static void restore_offer(struct site *site)
+{
+    world.cut = true;
+    model_turn_off(site);
+    site->off = false;
+    site->record.site.role = SITE_TAKING;
+    site->record.site.move = site_servers_other(site)->record.site.move - 1;
+    run_steps();
+    become_well();
+}
+
 /* The relay needs a copy while its standby has no replica, and so cannot learn of that. */
 static void copy_beside_offline(struct site *site)
 {
@@ -319,6 +357,10 @@ static void run_seed(uint64_t seed)
         miss_authors(active);
     if ((seed % 8 == 2 || seed % 8 == 3) && world.broken == NULL)
         active = return_late(active, 10 + (unsigned)(seed / 16 % 11));
+    if (seed % 8 == 5 && world.broken == NULL)
+        restore_offer(site_servers_other(active));
+    if (seed % 8 == 4 && world.broken == NULL)
+        active = move_to_stray(active);
     if (world.broken == NULL && site_servers_other(active)->count == NODES)
         return_stale(site_servers_other(active));
     for (int round = 0; round < ROUNDS && world.broken == NULL; round++) {

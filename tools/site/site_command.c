@@ -8,6 +8,7 @@
 #include "agents/database/flow/record_store.h"
 #include "lib/event.h"
 #include "tools/commands/confirm.h"
+#include "tools/commands/move_check.h"
 #include "tools/facts/reports.h"
 #include "tools/output/findings.h"
 #include "tools/output/report.h"
@@ -178,7 +179,8 @@ static int watch(struct run *run)
             return report_failure(
                 COMMAND_FAILED, "%s; see hotwarm status %s",
                 run->plan.order == SITE_ORDER_MOVE && role != SITE_DEPOSED
-                    ? "the move was cancelled, or the other site was not ready"
+                    ? "the move was cancelled, or the other site had stopped "
+                      "following"
                     : "the other site has taken over meanwhile",
                 name);
         if (strcmp(text, said) != 0 &&
@@ -331,6 +333,16 @@ static void compare_settings(struct run *run)
                            record_store_text(GROUP_ASK(store, "GET", key)));
 }
 
+static void check_statements(const struct run *run)
+{
+    struct group group;
+
+    if (group_read(&group, run->plan.group->cluster, run->call,
+                   run->plan.group->name) == COMMAND_GOOD)
+        move_check_statements(&group, run->result, false);
+    group_free(&group);
+}
+
 static int decide(struct run *run)
 {
     const struct group *group = run->plan.group;
@@ -348,8 +360,10 @@ static int decide(struct run *run)
     tree_list(result, "findings");
     sites_describe(&run->plan.sites, group->resource, result);
     bool changes = site_plan_make(&run->plan, result);
-    if (changes && run->plan.order == SITE_ORDER_MOVE)
+    if (changes && run->plan.order == SITE_ORDER_MOVE) {
         compare_settings(run);
+        check_statements(run);
+    }
     bool refused = findings_count(result, SEVERITY_ERROR) > 0,
          continues = !refused && run->call->given[OPTION_CHECK] == NULL;
 

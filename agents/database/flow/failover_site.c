@@ -234,6 +234,28 @@ static bool is_outdone(struct failover *failover, enum failover_result *result)
     return fitness_gives_way(&view);
 }
 
+/* A site that is to take over has no source for a copy. FAILOVER_DONE: read the record again. */
+static enum failover_result cannot_take(struct failover *failover,
+                                        const struct record *record)
+{
+    struct record next = *record;
+
+    if (site_is_forced(record) && record_get(record, failover->self)->empty)
+        return waits(
+            failover,
+            "this node has no data. Start a node of this site that has them");
+    if (site_is_forced(record)) {
+        snprintf(failover->why, sizeof failover->why,
+                 "%s has changes that did not come from " SITE_NODE
+                 ". To open with them: hotwarm adopt %s %s",
+                 failover->self, failover->policy.resource, failover->self);
+        return FAILOVER_WAITS;
+    }
+    site_decline(&next);
+    return failover_write_result(
+        failover_write_record(failover, STATE_ON_UPDATE, record, &next));
+}
+
 /* For a node that has reported. FAILOVER_DONE: read the record again. */
 static enum failover_result begin_relay(struct failover *failover,
                                         const struct record *record)
@@ -255,6 +277,10 @@ static enum failover_result begin_relay(struct failover *failover,
     if (spoilt || own->empty) {
         if (call(failover, &next, &other) != 0)
             return FAILOVER_UNKNOWN;
+        if (next.site.role != record->site.role)
+            return FAILOVER_DONE;
+        if (next.site.role == SITE_TAKING)
+            return cannot_take(failover, record);
         if (!is_source(&next, &other)) {
             explain_source(&other, failover->why);
             return FAILOVER_WAITS;

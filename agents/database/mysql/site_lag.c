@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "agents/database/mysql/account.h"
+#include "agents/database/mysql/errant.h"
 #include "agents/database/mysql/log_files.h"
 #include "agents/database/mysql/session.h"
 #include "agents/database/mysql/source.h"
@@ -85,18 +86,29 @@ void mysql_site_lag_measure(void *context, const struct position *theirs,
 {
     const struct mysql_session *session = context;
     struct mysql_conn *conn = session->conn;
-    struct position own;
+    struct driver_status own = {.stray = false};
 
     if (conn == NULL)
         return;
     if (theirs->count > 0 && mysql_source_query(conn) &&
         mysql_source_runs(conn, "IO"))
         lag->bytes = find_bytes(session);
-    lag->commit_ms = find_commit_ms(session);
-    if (theirs->count == 0 || !mysql_dialect_state(conn) ||
-        !mysql_dialect_position(conn, &own) || !mysql_source_query(conn))
+    const int64_t commit_ms = find_commit_ms(session);
+
+    if (!mysql_dialect_state(conn) ||
+        !mysql_dialect_position(conn, &own.position))
         return;
-    if (position_has(&own, theirs)) {
+    /* The time of a write on the relay says nothing of what has arrived. */
+    mysql_errant_detect(session->ocf, conn, &own);
+    if (!own.stray && !own.foreign &&
+        mysql_errant_note_replay(session->ocf, conn) != 0)
+        return;
+    mysql_errant_add_filtered(session->ocf, &own);
+    if (!own.stray && !own.foreign)
+        lag->commit_ms = commit_ms;
+    if (theirs->count == 0 || !mysql_source_query(conn))
+        return;
+    if (position_has(&own.position, theirs)) {
         run_dir_note(session->ocf, REACHED, "%ju", (uintmax_t)event_now_ms());
         lag->ms = lag->bytes == 0
                       ? 0

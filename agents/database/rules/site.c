@@ -252,13 +252,14 @@ static void hear_of_move(struct record *record, const struct site_report *other,
     bool offers = site->role == SITE_OFFERED || site->role == SITE_RECALLING;
 
     /* Its record is from an older backup. */
-    if (is_in_charge(site->role) && other->move > site->move)
+    if ((is_in_charge(site->role) && other->move > site->move) ||
+        (site->role == SITE_UNSURE && other->move == site->move &&
+         (other->role == SITE_ACTIVE || other->role == SITE_CLOSING)))
         set_role(record, SITE_DEPOSED);
     if (offers && (other->move > site->move ||
                    (other->move == site->move && is_in_charge(other->role))))
         set_role(record, SITE_STANDBY);
-    if (site->role == SITE_RECALLING && other->role == SITE_STANDBY &&
-        other->move == site->move)
+    if (offers && other->role == SITE_STANDBY && other->move == site->move)
         set_role(record, fresh ? SITE_ACTIVE : SITE_UNSURE);
     if (!site_is_standby(record) || other->move <= site->move)
         return;
@@ -344,6 +345,12 @@ void site_offer(struct record *record, const struct position *position)
     record->site.move++;
     record->noted = *position;
     record->noted_term = record->term;
+}
+
+void site_decline(struct record *record)
+{
+    set_role(record, SITE_STANDBY);
+    record->site.move++;
 }
 
 /* --- the terms of a standby site --- */

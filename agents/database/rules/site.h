@@ -9,7 +9,8 @@
  *                  STANDBY ----------------+-> TAKING -> ACTIVE -----'
  *
  *   Each offer has the next number, `move`. A standby site takes only an offer above its own
- *   number. So it gives up an offer by storing that number, for which RECALLING waits.
+ *   number. So it gives up an offer by storing that number: when it is recalled, or if the site
+ *   cannot take it. Only then does the other site open again.
  *
  *   A promotion without an offer begins a higher `epoch`. A site that hears of one is DEPOSED. Epochs
  *   follow the clock, so that of two promotions that know nothing of each other, the later one counts.
@@ -132,6 +133,9 @@ void site_doubt(struct record *record);
 
 /* Of a CLOSING site whose primary has closed at `position`. */
 void site_offer(struct record *record, const struct position *position);
+
+/* Of a TAKING site that is not forced: gives up the offer. */
+void site_decline(struct record *record);
 
 /* Whether `node` has reported data of the site's history that `own` lacks. Either may be NULL. */
 bool site_has_more(const struct record *record, const struct record_node *node,
