@@ -2,8 +2,10 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "agents/database/mysql/clients.h"
@@ -11,7 +13,7 @@
 #include "agents/database/mysql/position.h"
 #include "lib/ocf.h"
 
-enum { PAUSE_MS = 5, BLOCKED_MS = 1000, LISTED_EVENTS = 16384 };
+enum { PAUSE_MS = 5, BLOCKED_MS = 1000, LISTED_EVENTS = 256 };
 enum { ER_GTID_STRICT_OUT_OF_ORDER = 1950 };
 
 /* Whether `text` names a transaction that is applied, as in "BEGIN GTID 0-1-7". */
@@ -26,32 +28,102 @@ static bool names_applied(const char *text, const struct position *applied)
            position_has(applied, &named);
 }
 
-/* An offset from `from` on, before which all transactions are applied, and where the next one is too. */
-static uint64_t find_last_applied(struct mysql_conn *conn, const char *file,
-                                  uint64_t from, const struct position *applied)
+struct scan {
+    char file[PATH_MAX];
+    uint64_t offset;  /* of the last event that was read */
+    uint64_t applied; /* of the last applied transaction before it */
+};
+
+enum scan_result { SCAN_MORE, SCAN_UNAPPLIED, SCAN_END, SCAN_UNREADABLE };
+
+/* Reads some events, up to the beginning of a transaction that `applied` lacks. */
+static enum scan_result scan_events(struct mysql_conn *conn, struct scan *scan,
+                                    const struct position *applied)
 {
-    bool more = false;
+    const char *file = mysql_conn_quote(conn, scan->file);
+    const uint64_t from = scan->offset;
+    bool listed = false;
 
     /* The statement fails if it reaches a torn end. */
-    for (int events = LISTED_EVENTS; events > 1 && !more; events /= 2)
-        more = mysql_conn_exec(
+    for (int events = LISTED_EVENTS; events > 1 && !listed; events /= 2)
+        listed = mysql_conn_exec(
             conn, "SHOW RELAYLOG EVENTS IN %s FROM %" PRIu64 " LIMIT %d", file,
             from, events);
-    for (; more; more = mysql_conn_next(conn)) {
+    if (!listed)
+        return SCAN_UNREADABLE;
+    for (; mysql_conn_number(conn, "Pos") != 0; mysql_conn_next(conn)) {
+        scan->offset = mysql_conn_number(conn, "Pos");
         if (strcmp(mysql_conn_text(conn, "Event_type"), "Gtid") != 0)
             continue;
         if (!names_applied(mysql_conn_text(conn, "Info"), applied))
-            break;
-        from = mysql_conn_number(conn, "Pos");
+            return SCAN_UNAPPLIED;
+        scan->applied = scan->offset;
     }
-    return from;
+    return scan->offset > from ? SCAN_MORE : SCAN_END;
+}
+
+/* Begins at the place that these columns of the current row name. */
+static void scan_begin(struct scan *scan, const struct mysql_conn *conn,
+                       const char *file, const char *offset)
+{
+    snprintf(scan->file, sizeof scan->file, "%s", mysql_conn_text(conn, file));
+    scan->offset = scan->applied = mysql_conn_number(conn, offset);
+}
+
+/* The first event of the file after `file` becomes the current row. False: there is none. */
+static bool list_next_file(struct mysql_conn *conn, const char *file)
+{
+    const char *dot = strrchr(file, '.');
+    char next[PATH_MAX + 32];
+
+    if (dot == NULL)
+        return false;
+    snprintf(next, sizeof next, "%.*s.%06lu", (int)(dot - file), file,
+             strtoul(dot + 1, NULL, 10) + 1);
+    return mysql_conn_exec(conn, "SHOW RELAYLOG EVENTS IN %s LIMIT 1",
+                           mysql_conn_quote(conn, next)) &&
+           mysql_conn_number(conn, "Pos") != 0;
+}
+
+/* Or the last event, if there is none. The oldest file may begin with the rest of an applied transaction. */
+static bool find_first_transaction(struct mysql_conn *conn, struct scan *scan)
+{
+    const struct position none = {.count = 0};
+    enum scan_result result;
+
+    if (!mysql_conn_exec(conn, "SHOW RELAYLOG EVENTS LIMIT 1"))
+        return false;
+    do {
+        scan_begin(scan, conn, "Log_name", "Pos");
+        while ((result = scan_events(conn, scan, &none)) == SCAN_MORE)
+            continue;
+    } while (result == SCAN_END && list_next_file(conn, scan->file));
+    return result != SCAN_UNREADABLE;
+}
+
+/* Needs the row of SHOW SLAVE STATUS. Transactions of different domains overtake each other, so the saved
+ * position may be after one that is not applied. A server that has restarted does not know which domains
+ * it has received, but logs that are never purged would take too long to read on that suspicion. */
+static bool find_start(struct mysql_conn *conn, struct scan *scan)
+{
+    const char *received = mysql_conn_quoted(conn, "Gtid_IO_Pos");
+
+    scan_begin(scan, conn, "Relay_Log_File", "Relay_Log_Pos");
+    return mysql_conn_exec(
+               conn,
+               "SELECT LOCATE(',', @@gtid_binlog_pos) OR LOCATE(',', %s) OR "
+               "(LENGTH(%s)=0 AND @@relay_log_purge) AS doubtful",
+               received, received) &&
+           (mysql_conn_number(conn, "doubtful") == 0 ||
+            find_first_transaction(conn, scan));
 }
 
 /* Continues after the error "An attempt was made to binlog GTID 0-1-7 which ...", if that transaction
  * is applied. */
-static bool skip_applied(struct mysql_conn *conn)
+static bool skip_applied(struct mysql_conn *conn, uint64_t until_ms)
 {
     struct position applied;
+    struct scan scan;
 
     if (!mysql_dialect_state(conn) || !mysql_dialect_position(conn, &applied) ||
         !mysql_conn_exec(conn, "SHOW SLAVE STATUS") ||
@@ -59,16 +131,16 @@ static bool skip_applied(struct mysql_conn *conn)
             ER_GTID_STRICT_OUT_OF_ORDER ||
         !names_applied(mysql_conn_text(conn, "Last_SQL_Error"), &applied))
         return false;
-    const char *file = mysql_conn_quoted(conn, "Relay_Log_File");
-    const uint64_t offset = find_last_applied(
-        conn, file, mysql_conn_number(conn, "Relay_Log_Pos"), &applied);
-
+    scan_begin(&scan, conn, "Relay_Log_File", "Relay_Log_Pos");
+    while (scan_events(conn, &scan, &applied) == SCAN_MORE &&
+           ocf_now_ms() < until_ms)
+        continue;
     /* The thread reports its error before it has ended. */
     return mysql_conn_exec(conn, "STOP SLAVE") &&
            mysql_conn_exec(
                conn,
                "CHANGE MASTER TO relay_log_file=%s, relay_log_pos=%" PRIu64,
-               file, offset) &&
+               mysql_conn_quote(conn, scan.file), scan.applied) &&
            mysql_conn_exec(conn, "SET GLOBAL sql_slave_skip_counter=1") &&
            mysql_conn_exec(conn, "START SLAVE SQL_THREAD");
 }
@@ -81,13 +153,12 @@ static int apply_all(struct mysql_conn *conn, uint64_t until_ms)
         if (strncmp(mysql_conn_text(conn, "Slave_SQL_Running_State"),
                     "Slave has read all relay log", 28) == 0)
             return 0;
-        if (mysql_conn_number(conn, "Last_SQL_Errno") == 0 &&
-            ocf_now_ms() >= until_ms)
-            return EINPROGRESS;
         if (mysql_conn_number(conn, "Last_SQL_Errno") == 0)
             poll(NULL, 0, PAUSE_MS);
-        else if (!skip_applied(conn))
+        else if (!skip_applied(conn, until_ms))
             return 1;
+        if (ocf_now_ms() >= until_ms)
+            return EINPROGRESS;
         if (ocf_now_ms() < check_ms)
             continue;
         if (mysql_clients_count(conn, MYSQL_CLIENTS_BLOCKED_REPLAY) > 0)
@@ -103,13 +174,14 @@ int mysql_relay_log_recover(struct mysql_conn *conn, uint64_t until_ms)
 {
     bool resumed = strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") == 0;
     bool runs = strcmp(mysql_conn_text(conn, "Slave_SQL_Running"), "Yes") == 0;
-    uint64_t position = mysql_conn_number(conn, "Relay_Log_Pos");
     uint64_t threads = mysql_conn_number(conn, "Connect_Retry") - 1;
-    const char *file = mysql_conn_quoted(conn, "Relay_Log_File");
     int rc;
 
     if (!resumed) {
-        if (!mysql_conn_exec(conn,
+        struct scan start;
+
+        if (!find_start(conn, &start) ||
+            !mysql_conn_exec(conn,
                              "SELECT @@slave_parallel_threads AS threads"))
             return 1;
         threads = mysql_conn_number(conn, "threads");
@@ -117,7 +189,8 @@ int mysql_relay_log_recover(struct mysql_conn *conn, uint64_t until_ms)
                              "CHANGE MASTER TO relay_log_file=%s, "
                              "relay_log_pos=%" PRIu64 ", master_use_gtid=no, "
                              "master_delay=0, master_connect_retry=%" PRIu64,
-                             file, position, threads + 1))
+                             mysql_conn_quote(conn, start.file), start.offset,
+                             threads + 1))
             return 1;
     }
     rc =

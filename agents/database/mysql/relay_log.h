@@ -2,7 +2,7 @@
  *
  * WHAT
  *   A plain START SLAVE would delete that log, and with it acknowledged writes. So a single thread
- *   applies it from the saved file position. After a crash, that can be a whole file too early.
+ *   applies it by file position, and the agent skips the transactions that are applied already.
  *
  * INVARIANTS (tests/ocf/run-mysql-relay-log)
  *   Only transactions that the binary log has are skipped, and none is applied twice.
