@@ -268,12 +268,22 @@ static struct site *move_to_stray(struct site *active)
 /* During a cut, the standby site starts with a backup of its record from before it gave up an offer. */
 static void restore_offer(struct site *site)
 {
+    struct site *active = site_servers_other(site);
+
     world.cut = true;
     model_turn_off(site);
     site->off = false;
     site->record.site.role = SITE_TAKING;
-    site->record.site.move = site_servers_other(site)->record.site.move - 1;
+    site->record.site.move = active->record.site.move - 1;
     run_steps();
+    if (site->record.site.role == SITE_UNSURE && model_chance(2) == 0) {
+        model_turn_off(active);
+        active->off = false;
+        run_steps();
+        world.cut = false;
+        run_steps();
+        model_order(active, SITE_ORDER_OPEN, NULL);
+    }
     become_well();
 }
 

@@ -313,7 +313,10 @@ static void hear(struct record *record, const struct site_report *other,
     }
     if (other->epoch == site->epoch)
         hear_of_move(record, other, fresh);
-    if (site->role == SITE_UNSURE && fresh)
+    /* If both have the same claim, one record is from a backup, and the administrator decides. */
+    if (site->role == SITE_UNSURE && fresh &&
+        !(other->role == SITE_UNSURE && other->epoch == site->epoch &&
+          other->move == site->move))
         set_role(record, SITE_ACTIVE);
     /* Its names stay above those from before the pairing, and those of a site that it replaces. */
     if (site_is_standby(record) &&
