@@ -14,7 +14,6 @@
 #include "lib/ocf.h"
 
 enum { PAUSE_MS = 5, BLOCKED_MS = 1000, LISTED_EVENTS = 256 };
-enum { ER_GTID_STRICT_OUT_OF_ORDER = 1950 };
 
 /* Whether `text` names a transaction that is applied, as in "BEGIN GTID 0-1-7". */
 static bool names_applied(const char *text, const struct position *applied)
@@ -85,13 +84,14 @@ static bool list_next_file(struct mysql_conn *conn, const char *file)
            mysql_conn_number(conn, "Pos") != 0;
 }
 
-/* Or the last event, if there is none. The oldest file may begin with the rest of an applied transaction. */
+/* Or a new, empty file, if there is none. The oldest file may begin with the rest of an applied transaction. */
 static bool find_first_transaction(struct mysql_conn *conn, struct scan *scan)
 {
     const struct position none = {.count = 0};
     enum scan_result result;
 
-    if (!mysql_conn_exec(conn, "SHOW RELAYLOG EVENTS LIMIT 1"))
+    if (!mysql_conn_exec(conn, "FLUSH LOCAL RELAY LOGS") ||
+        !mysql_conn_exec(conn, "SHOW RELAYLOG EVENTS LIMIT 1"))
         return false;
     do {
         scan_begin(scan, conn, "Log_name", "Pos");
@@ -103,19 +103,15 @@ static bool find_first_transaction(struct mysql_conn *conn, struct scan *scan)
 
 /* Needs the row of SHOW SLAVE STATUS. Transactions of different domains overtake each other, so the saved
  * position may be after one that is not applied. A server that has restarted does not know which domains
- * it has received, but logs that are never purged would take too long to read on that suspicion. */
+ * it has received. */
 static bool find_start(struct mysql_conn *conn, struct scan *scan)
 {
-    const char *received = mysql_conn_quoted(conn, "Gtid_IO_Pos");
+    const char *received = mysql_conn_text(conn, "Gtid_IO_Pos");
 
+    if (*received == '\0' || strchr(received, ',') != NULL)
+        return find_first_transaction(conn, scan);
     scan_begin(scan, conn, "Relay_Log_File", "Relay_Log_Pos");
-    return mysql_conn_exec(
-               conn,
-               "SELECT LOCATE(',', @@gtid_binlog_pos) OR LOCATE(',', %s) OR "
-               "(LENGTH(%s)=0 AND @@relay_log_purge) AS doubtful",
-               received, received) &&
-           (mysql_conn_number(conn, "doubtful") == 0 ||
-            find_first_transaction(conn, scan));
+    return true;
 }
 
 /* Continues after the error "An attempt was made to binlog GTID 0-1-7 which ...", if that transaction
@@ -127,8 +123,7 @@ static bool skip_applied(struct mysql_conn *conn, uint64_t until_ms)
 
     if (!mysql_dialect_state(conn) || !mysql_dialect_position(conn, &applied) ||
         !mysql_conn_exec(conn, "SHOW SLAVE STATUS") ||
-        mysql_conn_number(conn, "Last_SQL_Errno") !=
-            ER_GTID_STRICT_OUT_OF_ORDER ||
+        mysql_conn_number(conn, "Last_SQL_Errno") != MYSQL_OUT_OF_ORDER ||
         !names_applied(mysql_conn_text(conn, "Last_SQL_Error"), &applied))
         return false;
     scan_begin(&scan, conn, "Relay_Log_File", "Relay_Log_Pos");

@@ -24,6 +24,21 @@ static bool is_transient(uint64_t error, const char *text)
     return strstr(text, "No space left") != NULL;
 }
 
+/* Whether that error concerns only a relay log from before a crash, which `follow` finishes and replaces:
+ * its end is torn, or it has transactions that are still to be skipped (relay_log.h). */
+static bool is_of_old_log(const struct mysql_conn *conn,
+                          const struct driver_status *status)
+{
+    const uint64_t error = mysql_conn_number(conn, "Last_SQL_Errno");
+
+    if (!mysql_source_is_stopped(conn, "IO"))
+        return false;
+    if (error == MYSQL_OUT_OF_ORDER)
+        return strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") == 0;
+    return status->truncated &&
+           error == mysql_dialect_of(conn)->unreadable_errno;
+}
+
 /* A standby that is not connected to its source cannot count the transactions it lacks. */
 static void add_lag(const char *self, const struct mysql_conn *conn,
                     const struct position *applied, const char *behind_s,
@@ -118,16 +133,13 @@ bool mysql_status_replication(const struct database *database,
     const uint64_t sql_errno = mysql_conn_number(conn, "Last_SQL_Errno");
     const uint64_t io_errno = mysql_conn_number(conn, "Last_IO_Errno");
     const bool io_stopped = mysql_source_is_stopped(conn, "IO");
-    /* A power cut can leave an unreadable end in the relay log. `follow` begins a new one. */
-    const bool torn = status->truncated && io_stopped &&
-                      sql_errno == dialect->unreadable_errno;
 
     snprintf(status->source, sizeof status->source, "%s",
              database_node(database, mysql_source_host(conn)));
     /* A transaction that can never be applied also means that the histories have diverged. */
-    status->refused =
-        io_errno == dialect->diverged_errno ||
-        (sql_errno != 0 && !torn && !is_transient(sql_errno, sql_error));
+    status->refused = io_errno == dialect->diverged_errno ||
+                      (sql_errno != 0 && !is_of_old_log(conn, status) &&
+                       !is_transient(sql_errno, sql_error));
     /* Starting again also gives the server the current password. */
     status->stopped =
         !status->refused &&
