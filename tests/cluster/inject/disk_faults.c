@@ -53,15 +53,32 @@ static void note(const char *kind, const char *path)
     fclose(file);
 }
 
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+
+static void lock(void)
+{
+    pthread_mutex_lock(&mutex);
+}
+
+static void unlock(void)
+{
+    pthread_mutex_unlock(&mutex);
+}
+
+/* The child that writes a snapshot must not inherit a mutex that the log's thread holds. */
+__attribute__((constructor)) static void prepare_forks(void)
+{
+    pthread_atfork(lock, unlock, unlock);
+}
+
 /* The number that this kind's file holds, 0 without one; used up by one. */
 static long take(const char *kind, const char *path)
 {
-    static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
     char name[PATH];
     long number = 0, times = 0;
 
     snprintf(name, sizeof name, FAULTS "%s", kind);
-    pthread_mutex_lock(&mutex);
+    lock();
     FILE *file = fopen(name, "r+e");
     if (file != NULL) {
         int found = fscanf(file, "%ld %ld", &number, &times);
@@ -73,7 +90,7 @@ static long take(const char *kind, const char *path)
         }
         fclose(file);
     }
-    pthread_mutex_unlock(&mutex);
+    unlock();
     if (number != 0)
         note(kind, path);
     return number;
