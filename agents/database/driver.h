@@ -164,7 +164,8 @@ struct driver {
      * do. Either way, `demote` is called next. May be NULL. */
     bool (*drain)(void *context, const char *node);
 
-    /* Replicates from `node` and acknowledges its writes. Cancels a copy in progress. */
+    /* Replicates from `node` and acknowledges its writes. Cancels a copy in progress. ENOTCONN, after
+     * database_trouble: that node is its source already, and does not answer. */
     int (*follow)(void *context, const char *node);
 
     /* The same, with fewer checks. This action has isolated the server. Since then, the record has

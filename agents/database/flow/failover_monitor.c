@@ -371,11 +371,14 @@ static void start_following(struct failover *failover, const char *node,
     failover->state = HEALTH_STALLED;
     if (failover->why[0] == '\0')
         snprintf(failover->why, sizeof failover->why, "connecting to %s", node);
-    failover->followed = true;
-    *result = failover_driver_result(
-        failover, resumes && driver->follow_successor != NULL
-                      ? driver->follow_successor(failover->driver_context, node)
-                      : driver->follow(failover->driver_context, node));
+    const int rc =
+        resumes && driver->follow_successor != NULL
+            ? driver->follow_successor(failover->driver_context, node)
+            : driver->follow(failover->driver_context, node);
+
+    failover->followed = rc != ENOTCONN;
+    *result =
+        rc == ENOTCONN ? FAILOVER_WAITS : failover_driver_result(failover, rc);
 }
 
 /* For a member whose source is the primary. */

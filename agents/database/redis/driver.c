@@ -141,7 +141,7 @@ static int follow(void *context, const char *node)
     struct redis_session *redis = context;
     char why[REDIS_WHY_BYTES];
     struct redis_conn *remote;
-    struct redis_info other;
+    struct redis_info other = {.replid.id = ""};
     struct record *record;
     int rc = redis_observe_server(redis);
 
@@ -156,6 +156,10 @@ static int follow(void *context, const char *node)
              ? follow_checked(redis, node, remote, &other, &record->base)
              : database_trouble(redis->database, "cannot follow %.60s: %.160s",
                                 node, why);
+    if (other.replid.id[0] == '\0' &&
+        strcmp(database_node(redis->database, redis->info.master_host), node) ==
+            0)
+        rc = ENOTCONN;
     redis_conn_close(remote);
     free(record);
     return rc;
