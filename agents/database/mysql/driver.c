@@ -127,7 +127,9 @@ static int stop_replication(struct mysql_session *session)
         return 1;
     resumed = mysql_conn_is_mariadb(conn) && followed &&
               mysql_source_is_stopped(conn, "SQL");
-    if (resumed && mysql_errant_resume(ocf, conn) != 0)
+    /* Once the relay log is being recovered, gtid_slave_pos may have gone back. */
+    if (resumed && strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") != 0 &&
+        mysql_errant_resume(ocf, conn) != 0)
         return mysql_session_fail(
             session, "cannot compare gtid_binlog_pos with gtid_slave_pos");
     if (followed)
