@@ -34,8 +34,8 @@ struct mysql_dialect {
     const char *state;
     const char *position_error; /* the message if that fails */
 
-    const char *received;    /* column of SHOW SLAVE STATUS */
-    unsigned diverged_errno; /* error number of the IO thread */
+    const char *received;      /* column of SHOW SLAVE STATUS */
+    unsigned diverged_errno;   /* error number of the IO thread */
     unsigned unreadable_errno; /* of the SQL thread: a damaged relay log */
 
     /* Whether the GTIDs of the column `received` are applied. */

@@ -119,7 +119,7 @@ static bool find_start(struct mysql_conn *conn, struct scan *scan)
 static bool skip_applied(struct mysql_conn *conn, uint64_t until_ms)
 {
     struct position applied;
-    struct scan scan;
+    struct scan scan = {.offset = 0};
 
     if (!mysql_dialect_state(conn) || !mysql_dialect_position(conn, &applied) ||
         !mysql_conn_exec(conn, "SHOW SLAVE STATUS") ||
@@ -173,7 +173,7 @@ int mysql_relay_log_recover(struct mysql_conn *conn, uint64_t until_ms)
     int rc;
 
     if (!resumed) {
-        struct scan start;
+        struct scan start = {.offset = 0};
 
         if (!find_start(conn, &start) ||
             !mysql_conn_exec(conn,
