@@ -44,12 +44,8 @@ struct mysql_dialect {
     /* How many of them are not applied. Negative, or a NULL function: unknown. */
     int64_t (*unapplied)(const char *received, const struct position *applied);
 
-    /* Applies the relay log after a restart; the current row is SHOW SLAVE STATUS. Returns 0,
-     * EINPROGRESS (call again), or 1. NULL: the server resumes its relay log by itself. */
-    int (*recover_relay_log)(struct mysql_conn *conn, uint64_t until_ms);
-
     /* Run in this order, they remove MASTER_DELAY and keep the relay log, or leave that to
-     * `recover_relay_log`. */
+     * relay_log.h. */
     const char *end_delay[3];
 
     const char *set_read_only;

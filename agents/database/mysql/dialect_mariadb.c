@@ -3,7 +3,6 @@
 #include <inttypes.h>
 
 #include "agents/database/mysql/position.h"
-#include "agents/database/mysql/relay_log.h"
 
 /* Since MariaDB 12, read_only is an enumeration. */
 static const char state[] =
@@ -110,7 +109,6 @@ const struct mysql_dialect mysql_dialect_mariadb = {
     .unreadable_errno = 1594,
     .has_applied = has_write,
     .unapplied = unapplied,
-    .recover_relay_log = mysql_relay_log_recover,
     .end_delay = {"STOP SLAVE"},
     .set_read_only = "SET GLOBAL read_only=1",
     .hold = "SET GLOBAL TRANSACTION READ ONLY",

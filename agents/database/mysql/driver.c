@@ -23,6 +23,7 @@
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/read_only.h"
+#include "agents/database/mysql/relay_log.h"
 #include "agents/database/mysql/site.h"
 #include "agents/database/mysql/site_lag.h"
 #include "agents/database/mysql/source.h"
@@ -79,11 +80,11 @@ static int apply_relay_log(struct mysql_session *session)
     if (!mysql_read_only_release(session->database, conn) ||
         !mysql_source_query(conn) || !end_delay(conn))
         return 1;
-    if (dialect->recover_relay_log != NULL &&
+    if (mysql_conn_is_mariadb(conn) &&
         (strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") == 0 ||
          (mysql_source_is_stopped(conn, "IO") &&
           mysql_source_is_stopped(conn, "SQL"))))
-        return dialect->recover_relay_log(conn, until);
+        return mysql_relay_log_recover(conn, until);
     /* The error that stopped the SQL thread, such as a full disk, may be gone. */
     if ((mysql_source_is_stopped(conn, "SQL") &&
          !mysql_conn_exec(conn, "START %s SQL_THREAD", dialect->standby)) ||

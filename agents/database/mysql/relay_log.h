@@ -3,6 +3,7 @@
  * WHAT
  *   A plain START SLAVE would delete that log, and with it acknowledged writes. So a single thread
  *   applies it by file position, and the agent skips the transactions that are applied already.
+ *   MySQL resumes its relay log by itself.
  *
  * INVARIANTS (tests/ocf/run-mysql-relay-log)
  *   Only transactions that the binary log has are skipped, and none is applied twice.
@@ -12,7 +13,7 @@
 
 #include "agents/database/mysql/conn.h"
 
-/* The dialect's `recover_relay_log` (dialect.h). */
+/* The current row is that of SHOW SLAVE STATUS. Returns 0, EINPROGRESS (call again), or 1. */
 int mysql_relay_log_recover(struct mysql_conn *conn, uint64_t until_ms);
 
 #endif
