@@ -218,7 +218,7 @@ struct driver {
     void (*note_site)(void *context, const struct record_site *site);
 
     /* After a relay's `monitor`: sets what it knows of *lag. `theirs` is a recent position of the other
-     * site, or none. It changes nothing, and sets no reason. May be NULL. */
+     * site, or none. It may note an errant write, as `monitor` does. May be NULL. */
     void (*measure)(void *context, const struct position *theirs,
                     struct site_lag *lag);
 
