@@ -11,6 +11,8 @@ static void *sleep_and_call(void *context)
     int rc = 0;
 
     pthread_mutex_lock(&overdue->lock);
+    overdue->runs = true;
+    pthread_cond_signal(&overdue->wake);
     while (!overdue->ended && rc == 0)
         rc = pthread_cond_timedwait(&overdue->wake, &overdue->lock, &at);
     overdue->called = !overdue->ended;
@@ -32,8 +34,12 @@ void overdue_begin(struct overdue *overdue, uint64_t at_ms,
     pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
     pthread_cond_init(&overdue->wake, &monotonic);
     pthread_condattr_destroy(&monotonic);
-    overdue->runs =
-        pthread_create(&overdue->thread, NULL, sleep_and_call, overdue) == 0;
+    if (pthread_create(&overdue->thread, NULL, sleep_and_call, overdue) != 0)
+        return;
+    pthread_mutex_lock(&overdue->lock);
+    while (!overdue->runs)
+        pthread_cond_wait(&overdue->wake, &overdue->lock);
+    pthread_mutex_unlock(&overdue->lock);
 }
 
 bool overdue_end(struct overdue *overdue)

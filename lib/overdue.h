@@ -4,8 +4,10 @@
  *   A thread that sleeps until then. A signal would not do: it does not reach a process
  *   that waits for a disk, and it makes system calls fail that would have succeeded.
  *
- * INVARIANTS (tests/ocf/run-timeouts)
+ * INVARIANTS (tests/ocf/run-timeouts, tests/unit/lib/test_overdue.c)
  *   The main thread is not interrupted. If no thread can be made, there is no call.
+ *   The thread has started when overdue_begin returns, so the caller may fork. A starting
+ *   thread can hold a lock of AddressSanitizer's allocator, which a child would inherit.
  *
  * OWNERSHIP
  *   The struct is the caller's, and stays in its place from overdue_begin to overdue_end.

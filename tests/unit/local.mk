@@ -124,6 +124,7 @@ unit_programs = \
 	tests/unit/lib/test_event \
 	tests/unit/lib/test_log \
 	tests/unit/lib/test_ocf \
+	tests/unit/lib/test_overdue \
 	tests/unit/lib/test_region \
 	tests/unit/lib/test_result \
 	tests/unit/lib/test_rootpath \
@@ -201,6 +202,7 @@ tests_unit_agents_database_pgsql_test_paths_SOURCES = tests/unit/agents/database
 tests_unit_agents_database_pgsql_test_paths_LDADD = $(unit_agents)
 tests_unit_agents_database_pgsql_test_conn_LDADD = $(unit_agents)
 tests_unit_lib_test_ocf_LDADD = $(unit_agents)
+tests_unit_lib_test_overdue_LDADD = $(unit_agents)
 tests_unit_agents_database_redis_test_redis_config_LDADD = $(unit_agents)
 tests_unit_agents_database_redis_test_redis_persistence_LDADD = $(unit_agents) libpaths.a
 tests_unit_agents_database_redis_test_redis_position_LDADD = $(unit_agents)
@@ -226,6 +228,7 @@ faulty_ldflags = $(AM_LDFLAGS) \
 	-Wl,--wrap=read,--wrap=readdir,--wrap=readdir64,--wrap=fdopendir \
 	-Wl,--wrap=pthread_cond_timedwait
 tests_unit_lib_test_ocf_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=poll
+tests_unit_lib_test_overdue_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=pthread_create
 tests_unit_daemon_shell_test_reader_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=pread,--wrap=pread64
 tests_unit_daemon_shell_test_renew_LDFLAGS = $(faulty_ldflags)
 tests_unit_daemon_shell_test_store_LDFLAGS = $(faulty_ldflags)
