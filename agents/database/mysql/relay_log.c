@@ -13,7 +13,7 @@
 #include "agents/database/mysql/position.h"
 #include "lib/ocf.h"
 
-enum { PAUSE_MS = 5, BLOCKED_MS = 1000, LISTED_EVENTS = 256 };
+enum { PAUSE_MS = 5, BLOCKED_MS = 1000, LISTED_EVENTS = 256, HEAD_EVENTS = 16 };
 
 /* Whether `text` names a transaction that is applied, as in "BEGIN GTID 0-1-7". */
 static bool names_applied(const char *text, const struct position *applied)
@@ -31,28 +31,49 @@ struct scan {
     char file[PATH_MAX];
     uint64_t offset;  /* of the last event that was read */
     uint64_t applied; /* of the last applied transaction before it */
+    bool passed_end;  /* of any transaction */
 };
 
+static bool is_event(const struct mysql_conn *conn, const char *type)
+{
+    return strcmp(mysql_conn_text(conn, "Event_type"), type) == 0;
+}
+
+static bool may_end_transaction(const struct mysql_conn *conn)
+{
+    return is_event(conn, "Xid") || is_event(conn, "XA_prepare") ||
+           is_event(conn, "Query") || is_event(conn, "Query_compressed");
+}
+
 enum scan_result { SCAN_MORE, SCAN_UNAPPLIED, SCAN_END, SCAN_UNREADABLE };
+
+/* The statement fails if it reaches a torn end, and is then repeated for fewer events. */
+static bool list_events(struct mysql_conn *conn, const struct scan *scan,
+                        int events)
+{
+    const char *file = mysql_conn_quote(conn, scan->file);
+
+    for (; events > 1; events /= 2) {
+        if (mysql_conn_exec(
+                conn, "SHOW RELAYLOG EVENTS IN %s FROM %" PRIu64 " LIMIT %d",
+                file, scan->offset, events))
+            return true;
+    }
+    return false;
+}
 
 /* Reads some events, up to the beginning of a transaction that `applied` lacks. */
 static enum scan_result scan_events(struct mysql_conn *conn, struct scan *scan,
                                     const struct position *applied)
 {
-    const char *file = mysql_conn_quote(conn, scan->file);
     const uint64_t from = scan->offset;
-    bool listed = false;
 
-    /* The statement fails if it reaches a torn end. */
-    for (int events = LISTED_EVENTS; events > 1 && !listed; events /= 2)
-        listed = mysql_conn_exec(
-            conn, "SHOW RELAYLOG EVENTS IN %s FROM %" PRIu64 " LIMIT %d", file,
-            from, events);
-    if (!listed)
+    if (!list_events(conn, scan, LISTED_EVENTS))
         return SCAN_UNREADABLE;
     for (; mysql_conn_number(conn, "Pos") != 0; mysql_conn_next(conn)) {
         scan->offset = mysql_conn_number(conn, "Pos");
-        if (strcmp(mysql_conn_text(conn, "Event_type"), "Gtid") != 0)
+        scan->passed_end |= may_end_transaction(conn);
+        if (!is_event(conn, "Gtid"))
             continue;
         if (!names_applied(mysql_conn_text(conn, "Info"), applied))
             return SCAN_UNAPPLIED;
@@ -67,6 +88,7 @@ static void scan_begin(struct scan *scan, const struct mysql_conn *conn,
 {
     snprintf(scan->file, sizeof scan->file, "%s", mysql_conn_text(conn, file));
     scan->offset = scan->applied = mysql_conn_number(conn, offset);
+    scan->passed_end = false;
 }
 
 /* The first event of the file after `file` becomes the current row. False: there is none. */
@@ -84,10 +106,52 @@ static bool list_next_file(struct mysql_conn *conn, const char *file)
            mysql_conn_number(conn, "Pos") != 0;
 }
 
-/* Or a new, empty file, if there is none. The oldest file may begin with the rest of an applied transaction. */
+/* `list` is as "[0-1-7,0-2-9]". Raises `newest` to its highest sequence number. */
+static bool has_only_domain(const char *list, uintmax_t domain,
+                            uintmax_t *newest)
+{
+    uintmax_t named, number;
+
+    while ((list = strpbrk(list, "[,")) != NULL &&
+           sscanf(++list, "%ju-%*u-%ju", &named, &number) == 2) {
+        if (named != domain)
+            return false;
+        *newest = number > *newest ? number : *newest;
+    }
+    return true;
+}
+
+/* Whether the files after that of `scan` show that there was only one domain up to the transaction in the
+ * current row, and no other is applied. The primary lists its domains at the head of each binary log,
+ * where a new relay log begins too. On a new connection, it repeats an old list. */
+static bool shows_one_domain(struct mysql_conn *conn, struct scan *scan)
+{
+    const char *gtid = strstr(mysql_conn_text(conn, "Info"), "GTID ");
+    uintmax_t domain, number, listed = 0;
+
+    if (gtid == NULL ||
+        sscanf(gtid, "GTID %ju-%*u-%ju", &domain, &number) != 2 ||
+        mysql_conn_count(conn, "SELECT INSTR(@@gtid_binlog_pos, ',')=0") == 0)
+        return false;
+    while (list_next_file(conn, scan->file)) {
+        scan_begin(scan, conn, "Log_name", "Pos");
+        for (bool more = list_events(conn, scan, HEAD_EVENTS); more;
+             more = mysql_conn_next(conn)) {
+            if (is_event(conn, "Gtid_list") &&
+                !has_only_domain(mysql_conn_text(conn, "Info"), domain,
+                                 &listed))
+                return false;
+        }
+    }
+    return listed > 0 && listed + 1 >= number;
+}
+
+/* Or a new, empty file, if there is none. The oldest file may begin with the rest of a transaction. That
+ * is applied, unless one of another domain has overtaken it: the server then purges its beginning anyway. */
 static bool find_first_transaction(struct mysql_conn *conn, struct scan *scan)
 {
     const struct position none = {.count = 0};
+    struct scan rest = {.passed_end = false};
     enum scan_result result;
 
     if (!mysql_conn_exec(conn, "FLUSH LOCAL RELAY LOGS") ||
@@ -97,8 +161,12 @@ static bool find_first_transaction(struct mysql_conn *conn, struct scan *scan)
         scan_begin(scan, conn, "Log_name", "Pos");
         while ((result = scan_events(conn, scan, &none)) == SCAN_MORE)
             continue;
+        if (scan->passed_end)
+            rest = *scan;
     } while (result == SCAN_END && list_next_file(conn, scan->file));
-    return result != SCAN_UNREADABLE;
+    if (result != SCAN_UNAPPLIED)
+        return result == SCAN_END;
+    return !rest.passed_end || shows_one_domain(conn, &rest);
 }
 
 /* Needs the row of SHOW SLAVE STATUS. Transactions of different domains overtake each other, so the saved

@@ -6,7 +6,8 @@
  *   MySQL resumes its relay log by itself.
  *
  * INVARIANTS (tests/ocf/run-mysql-relay-log)
- *   Only transactions that the binary log has are skipped, and none is applied twice.
+ *   Only transactions that the binary log has are skipped, and none is applied twice. If the log may
+ *   lack the beginning of a transaction that is not applied, nothing is applied.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_RELAY_LOG_H
 #define HOTWARM_AGENTS_DATABASE_MYSQL_RELAY_LOG_H
