@@ -477,6 +477,16 @@ static int join(struct failover *failover, const struct record *record,
     return 0;
 }
 
+/* The record counts on writes that the server has dropped, or will do so after the change in progress.
+ * Empty and unverified data are as they were when the node joined. */
+static bool has_unreported_loss(const struct record_node *own,
+                                const struct driver_status *status)
+{
+    return status->stopped && status->truncated && !status->empty &&
+           !status->unverified && own->member && !own->final &&
+           (!own->unconfirmed || own->next);
+}
+
 /* EAGAIN: the record has changed; call again. */
 static int check_standby(struct failover *failover,
                          enum failover_result *result)
@@ -508,15 +518,17 @@ static int check_standby(struct failover *failover,
         *result = failover_demote(failover, false);
         return 0;
     }
+    const struct record_node *own = record_get(&record, failover->self);
+
     /* The node that is about to be promoted waits for this one's position. */
-    if (record.ending &&
-        !record_is_final(&record, record_get(&record, failover->self))) {
+    if (record.ending && !record_is_final(&record, own)) {
         *result = failover_demote(failover, false);
         return 0;
     }
-    /* As a member with a backlog, it would make commits wait. */
-    if (failover->driver->stop_receiving != NULL &&
-        record_is_left_behind(&record, record_get(&record, failover->self))) {
+    /* One that was left behind would join with a backlog, and make commits wait. */
+    if (has_unreported_loss(own, &status) ||
+        (failover->driver->stop_receiving != NULL &&
+         record_is_left_behind(&record, own))) {
         failover->reads = FAILOVER_READS_OLD;
         *result = failover_demote(failover, false);
         return *result == FAILOVER_DONE ? EAGAIN : 0;

@@ -117,7 +117,7 @@ static int stop_replication(struct mysql_session *session)
     const struct ocf *ocf = session->ocf;
     const char *standby = session->dialect->standby;
     const bool followed = mysql_crash_marker_exists(ocf);
-    bool resumed;
+    bool recovering, resumed;
     int rc = 0;
 
     if (!mysql_source_query(conn))
@@ -126,11 +126,12 @@ static int stop_replication(struct mysql_session *session)
         return 0;
     if (mysql_errant_note_filter(ocf, conn) != 0)
         return 1;
-    resumed = mysql_conn_is_mariadb(conn) && followed &&
-              mysql_source_is_stopped(conn, "SQL");
     /* Once the relay log is being recovered, gtid_slave_pos may have gone back. */
-    if (resumed && strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") != 0 &&
-        mysql_errant_resume(ocf, conn) != 0)
+    recovering = strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") == 0 &&
+                 mysql_source_is_stopped(conn, "IO");
+    resumed = mysql_conn_is_mariadb(conn) && followed &&
+              (recovering || mysql_source_is_stopped(conn, "SQL"));
+    if (resumed && !recovering && mysql_errant_resume(ocf, conn) != 0)
         return mysql_session_fail(
             session, "cannot compare gtid_binlog_pos with gtid_slave_pos");
     if (followed)
@@ -368,16 +369,31 @@ static int resume(struct mysql_session *session, const char *node)
     return rc;
 }
 
+/* A new source ends the relay log and its crash marker, so the status must first have shown a loss. */
+static int stop_for_new_source(struct mysql_session *session)
+{
+    const bool shown =
+        mysql_crash_marker_is_truncated(session->ocf, session->conn);
+    const int rc = stop_replication(session);
+
+    if (rc != 0 || shown)
+        return rc;
+    return mysql_crash_marker_is_truncated(session->ocf, session->conn)
+               ? EINPROGRESS
+               : 0;
+}
+
 static int follow(void *context, const char *node)
 {
     struct mysql_session *session = context;
     int rc = mysql_session_connect(session);
     uint64_t until;
 
-    if (rc == 0 && mysql_backlog_can_resume(session, node))
+    if (rc != 0)
+        return rc;
+    if (mysql_backlog_can_resume(session, node))
         return resume(session, node);
-    if (rc == 0)
-        rc = stop_replication(session);
+    rc = stop_for_new_source(session);
     /* Each monitor calls this again until `node` is the source. */
     if (rc == EINPROGRESS)
         return 0;
