@@ -482,9 +482,9 @@ static int join(struct failover *failover, const struct record *record,
 static bool has_unreported_loss(const struct record_node *own,
                                 const struct driver_status *status)
 {
-    return status->stopped && status->truncated && !status->empty &&
-           !status->unverified && own->member && !own->final &&
-           (!own->unconfirmed || own->next);
+    return (status->stopped || status->source[0] == '\0') &&
+           status->truncated && !status->empty && !status->unverified &&
+           own->member && !own->final && (!own->unconfirmed || own->next);
 }
 
 /* EAGAIN: the record has changed; call again. */
