@@ -38,3 +38,14 @@ void cib_delete(const char *xpath, uint64_t until_ms)
                               "--force", "--xpath", xpath, NULL},
         until_ms);
 }
+
+/* Some versions of crmadmin print to standard error. */
+bool cib_is_settled(uint64_t until_ms)
+{
+    static const char script[] =
+        "crmadmin --status \"$(crmadmin --quiet --dc_lookup 2>&1)\" 2>&1 | "
+        "grep -q S_IDLE";
+
+    return run((const char *const[]){"/bin/sh", "-c", script, NULL},
+               until_ms) == CIB_FOUND;
+}

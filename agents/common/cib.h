@@ -2,6 +2,7 @@
 #ifndef HOTWARM_AGENTS_COMMON_CIB_H
 #define HOTWARM_AGENTS_COMMON_CIB_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 enum cib_answer {
@@ -15,5 +16,8 @@ enum cib_answer cib_find(const char *xpath, uint64_t until_ms);
 
 /* Every element that matches. */
 void cib_delete(const char *xpath, uint64_t until_ms);
+
+/* Whether Pacemaker has no transition in progress. False on an error. */
+bool cib_is_settled(uint64_t until_ms);
 
 #endif

@@ -6,7 +6,9 @@
 #include <string.h>
 
 #include "agents/common/cib.h"
+#include "agents/common/instance.h"
 #include "agents/common/launch.h"
+#include "agents/common/paths.h"
 #include "agents/common/program.h"
 
 enum { WAIT_MS = 10000, PAUSE_MS = 50, XPATH_BYTES = 2048, NAME_BYTES = 256 };
@@ -115,6 +117,40 @@ bool forgotten_role_await_replica(const struct ocf *ocf, const char *group)
              "[@id=" REPLICA "/@id][not(" NOT_PROMOTED " or " PROMOTING ")])]",
              own_node(), group);
     return await_change(ocf, xpath, CIB_FOUND) == CIB_MISSING;
+}
+
+static bool offers_score(const struct instance *replica, uint64_t until_ms)
+{
+    char text[INSTANCE_WHY_MAX], score[16];
+
+    return instance_ask_supervisor(replica, "status\n", until_ms, text,
+                                   sizeof text) &&
+           instance_field(text, "score ", score, sizeof score) &&
+           atoi(score) > 0;
+}
+
+bool forgotten_role_restore_score(const struct ocf *ocf, const char *group)
+{
+    const uint64_t until_ms = wait_end_ms(ocf);
+    char xpath[XPATH_BYTES];
+    struct instance replica;
+    bool lost = false;
+
+    if (own_node() == NULL)
+        return false;
+    instance_init(&replica, paths_run_dir(), group, NULL);
+    snprintf(xpath, sizeof xpath,
+             "//node_state[@uname='%1$s'][" REPLICA "][not(.//nvpair"
+             "[substring-after(@name, 'master-')=" REPLICA "/@id])]",
+             own_node(), group);
+    while (cib_find(xpath, until_ms) == CIB_FOUND &&
+           offers_score(&replica, until_ms)) {
+        if (!lost)
+            instance_refresh(&replica, until_ms);
+        lost = true;
+        poll(NULL, 0, PAUSE_MS);
+    }
+    return lost;
 }
 
 /* --- without a replica group --- */

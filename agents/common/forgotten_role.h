@@ -29,6 +29,11 @@ void forgotten_role_abort_transition(const struct ocf *ocf);
  * still does not. */
 bool forgotten_role_await_replica(const struct ocf *ocf, const char *group);
 
+/* A node that was away for a moment can delete the other nodes' attributes from the CIB. Pacemaker then
+ * demotes their replicas, and stops what depends on them. True: the score of this node's replica of
+ * `group` was missing, and this has waited for it to be written again, which aborts the transition. */
+bool forgotten_role_restore_score(const struct ocf *ocf, const char *group);
+
 /* For an agent without a replica group, at each start and reload-agent: tells the other nodes
  * whether the start that Pacemaker records hides a promotion. */
 void forgotten_role_note(const struct ocf *ocf, bool promoted);

@@ -172,6 +172,10 @@ static int run_notify(struct ocf *ocf)
                        *node != '\0' && strcmp(node, self) != 0;
     if (promotes_another && defend_role(ocf, node))
         return OCF_SUCCESS;
+    if ((lifecycle_is_notice("pre", "demote") ||
+         lifecycle_is_notice("pre", "stop")) &&
+        self != NULL)
+        demotion_avert_stop(ocf, self);
     if (lifecycle_is_notice("pre", "demote") && self != NULL) {
         demotion_prepare(ocf, self);
         demotion_avert_restart(ocf, self);
@@ -224,6 +228,7 @@ static int run_monitor(struct ocf *ocf)
 
     if (handback_intercepts(ocf))
         return handback_stand_by(ocf);
+    leaving_review(ocf);
     if (!turn_await(ocf, TURN_ROUTINE)) {
         if (is_in_hand(ocf, &program))
             return program.promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;

@@ -58,6 +58,15 @@ bool demotion_spares_primary(void)
     return *primary == '\0' && *successor == '\0';
 }
 
+void demotion_avert_stop(const struct ocf *ocf, const char *self)
+{
+    if (is_stopping(self) && ocf_good(ocf, DATABASE_GROUP) &&
+        forgotten_role_restore_score(ocf, ocf_text(ocf, DATABASE_GROUP)))
+        ocf_log(ocf, LOG_NOTICE,
+                "Pacemaker had lost the replica's promotion score, and was "
+                "about to stop the server");
+}
+
 void demotion_avert_restart(const struct ocf *ocf, const char *self)
 {
     struct program_seen program;

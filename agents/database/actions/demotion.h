@@ -16,6 +16,10 @@ void demotion_find_successor(char node[NODES_NAME_BYTES]);
 /* Whether this transition neither demotes nor promotes a node. */
 bool demotion_spares_primary(void);
 
+/* In the notification before a demotion or a stop. Aborts a transition that stops this node only
+ * because Pacemaker has lost the score of its replica (forgotten_role.h). */
+void demotion_avert_stop(const struct ocf *ocf, const char *self);
+
 /* In the notification before a demotion, or before a stop that spares the primary. Pacemaker plans
  * a needless restart if it has forgotten that this node's replica is promoted (forgotten_role.h),
  * or for an entry of probe_history.h. This returns when such a transition has been aborted. */

@@ -3,9 +3,12 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "agents/common/cib.h"
 #include "agents/database/support/run_dir.h"
 
 #define NOTE_FILE "leaving"
+
+enum { ASK_MS = 1000 };
 
 void leaving_note(const struct ocf *ocf, const char *nodes)
 {
@@ -26,4 +29,13 @@ const char *leaving_read(const struct ocf *ocf, char text[LEAVING_BYTES])
 
     smallfile_read(run_dir_of(ocf), NOTE_FILE, text, LEAVING_BYTES);
     return ocf_now_ms() < strtoull(text, &nodes, 10) ? nodes : NULL;
+}
+
+void leaving_review(const struct ocf *ocf)
+{
+    char text[LEAVING_BYTES];
+
+    if (leaving_read(ocf, text) != NULL &&
+        cib_is_settled(ocf_now_ms() + ASK_MS))
+        leaving_note(ocf, NULL);
 }
