@@ -5,6 +5,8 @@
 /* Exit codes of cibadmin and env. */
 enum { EXIT_DISCONNECTED = 102, EXIT_NO_SUCH = 105, EXIT_NO_PROGRAM = 127 };
 
+enum { SETTLED_MS = 3000 };
+
 static enum cib_answer run(const char *const *argv, uint64_t until_ms)
 {
     struct launch launch;
@@ -39,13 +41,12 @@ void cib_delete(const char *xpath, uint64_t until_ms)
         until_ms);
 }
 
-/* Some versions of crmadmin print to standard error. */
-bool cib_is_settled(uint64_t until_ms)
+/* crmadmin can spin if the DC changes, so `timeout` ends the whole pipeline. */
+bool cib_is_settled(void)
 {
-    static const char script[] =
-        "crmadmin --status \"$(crmadmin --quiet --dc_lookup 2>&1)\" 2>&1 | "
-        "grep -q S_IDLE";
+    static const char script[] = CIB_SETTLED_SCRIPT;
 
-    return run((const char *const[]){"/bin/sh", "-c", script, NULL},
-               until_ms) == CIB_FOUND;
+    return run((const char *const[]){"/usr/bin/env", "timeout", "--signal=KILL",
+                                     "1", "sh", "-c", script, NULL},
+               ocf_now_ms() + SETTLED_MS) == CIB_FOUND;
 }

@@ -17,7 +17,12 @@ enum cib_answer cib_find(const char *xpath, uint64_t until_ms);
 /* Every element that matches. */
 void cib_delete(const char *xpath, uint64_t until_ms);
 
-/* Whether Pacemaker has no transition in progress. False on an error. */
-bool cib_is_settled(uint64_t until_ms);
+/* Succeeds if Pacemaker has no transition in progress. Some versions of crmadmin print to standard error. */
+#define CIB_SETTLED_SCRIPT                                                     \
+    "crmadmin --status \"$(crmadmin --quiet --dc_lookup 2>&1)\" 2>&1 | "       \
+    "grep -q S_IDLE"
+
+/* Runs that. False also on an error, or without an answer in a second. */
+bool cib_is_settled(void);
 
 #endif

@@ -28,15 +28,12 @@ struct monitor {
     int timeout_ms;
 };
 
-/* $1 is the resource, $2 the node. crm_mon also lists the instances that run nowhere. Some
- * versions of crmadmin print to standard error. A cleanup would leave a result that is older
- * than the resource's failure-timeout. */
+/* $1 is the resource, $2 the node. crm_mon also lists the instances that run nowhere.
+ * A cleanup would leave a result that is older than the resource's failure-timeout. */
 static const char refresh_script[] =
     "crm_mon --output-as=xml --include=none,resources --resource=\"$1\" "
     "--node=\"$2\" | grep '<resource .* active=\"true\"' | "
-    "grep -q ' managed=\"true\"' && "
-    "crmadmin --status \"$(crmadmin --quiet --dc_lookup 2>&1)\" 2>&1 | "
-    "grep -q S_IDLE && "
+    "grep -q ' managed=\"true\"' && " CIB_SETTLED_SCRIPT " && "
     "crm_resource --refresh --resource \"$1\" --node \"$2\"";
 
 /* False: Pacemaker has not called the agent. */

@@ -58,9 +58,19 @@ bool demotion_spares_primary(void)
     return *primary == '\0' && *successor == '\0';
 }
 
+/* The clients of a server that has ended are waiting. */
+static bool is_worth_keeping(const struct ocf *ocf,
+                             struct program_seen *program)
+{
+    program_look_briefly(ocf, program);
+    return program->state == PROGRAM_RUNS && ocf_good(ocf, DATABASE_GROUP);
+}
+
 void demotion_avert_stop(const struct ocf *ocf, const char *self)
 {
-    if (is_stopping(self) && ocf_good(ocf, DATABASE_GROUP) &&
+    struct program_seen program;
+
+    if (is_stopping(self) && is_worth_keeping(ocf, &program) &&
         forgotten_role_restore_score(ocf, ocf_text(ocf, DATABASE_GROUP)))
         ocf_log(ocf, LOG_NOTICE,
                 "Pacemaker had lost the replica's promotion score, and was "
@@ -71,11 +81,7 @@ void demotion_avert_restart(const struct ocf *ocf, const char *self)
 {
     struct program_seen program;
 
-    if (!is_starting(self) || !ocf_good(ocf, DATABASE_GROUP))
-        return;
-    /* The clients of a server that has ended are waiting. */
-    program_look_briefly(ocf, &program);
-    if (program.state != PROGRAM_RUNS)
+    if (!is_starting(self) || !is_worth_keeping(ocf, &program))
         return;
     probe_history_delete();
     if ((program.promoted || demotion_spares_primary()) &&

@@ -8,8 +8,6 @@
 
 #define NOTE_FILE "leaving"
 
-enum { ASK_MS = 1000 };
-
 void leaving_note(const struct ocf *ocf, const char *nodes)
 {
     char text[LEAVING_BYTES];
@@ -35,7 +33,6 @@ void leaving_review(const struct ocf *ocf)
 {
     char text[LEAVING_BYTES];
 
-    if (leaving_read(ocf, text) != NULL &&
-        cib_is_settled(ocf_now_ms() + ASK_MS))
+    if (leaving_read(ocf, text) != NULL && cib_is_settled())
         leaving_note(ocf, NULL);
 }
