@@ -8,6 +8,7 @@
 
 enum { SLOW_START_MS = 100, HOUR_MS = 3600000 };
 
+/* NOLINTNEXTLINE(bugprone-reserved-identifier): the linker chooses these names */
 typeof(pthread_create) __real_pthread_create, __wrap_pthread_create;
 
 static void *(*routine)(void *);
