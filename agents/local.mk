@@ -67,6 +67,8 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/node/action.c agents/database/node/action.h \
 	agents/database/support/budget.c agents/database/support/budget.h \
 	agents/database/support/copy_attempts.c agents/database/support/copy_attempts.h \
+	agents/database/support/copy_cause.c agents/database/support/copy_cause.h \
+	agents/database/support/incident.c agents/database/support/incident.h \
 	agents/database/support/copy_job.c agents/database/support/copy_job.h \
 	agents/database/support/last_error.c agents/database/support/last_error.h \
 	agents/database/support/old_data.c agents/database/support/old_data.h \

@@ -56,7 +56,18 @@ const struct event_row event_kinds[EVENT_KINDS] = {
     [EVENT_ACTION] = {"action", LOG_INFO, "9f98be37816a40089cbcdeb2e0651d7d"},
     [EVENT_ACTION_FAILED] = {"action-failed", LOG_ERR,
                              "6fb994c9cf144540b576f039b05affb8"},
+    [EVENT_CLOSED] = {"closed", LOG_WARNING,
+                      "0381263c91754a78b57d2ddf3b7f683c"},
+    [EVENT_REWIND] = {"rewind", LOG_NOTICE, "44c8d72fd4cc48c68f7afbaa2d05ed9a"},
+    [EVENT_COPY] = {"copy", LOG_NOTICE, "29c69f9b28514377a8f041e32a0e39f8"},
+    [EVENT_GIVEN_UP] = {"given-up", LOG_WARNING,
+                        "5f9ce76b6a844da689fb9dfc262e4631"},
 };
+
+bool event_is_incident(enum event_kind kind)
+{
+    return kind >= EVENT_CLOSED && kind <= EVENT_GIVEN_UP;
+}
 
 static void replace_below(char *text, uint8_t lowest, char by)
 {

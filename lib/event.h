@@ -63,8 +63,16 @@ enum event_kind {
     EVENT_FENCING_FAILED,
     EVENT_ACTION,
     EVENT_ACTION_FAILED,
+    /* incidents of a database */
+    EVENT_CLOSED,
+    EVENT_REWIND,
+    EVENT_COPY,
+    EVENT_GIVEN_UP,
     EVENT_KINDS
 };
+
+/* Whether it costs a database service or redundancy. Its text then gives the reason. */
+bool event_is_incident(enum event_kind kind);
 
 extern const struct event_row {
     const char *name;

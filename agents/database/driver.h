@@ -227,6 +227,10 @@ struct driver {
      * server. NULL: a standby comes to no harm when its source gets another history. */
     void (*hold_copy)(void *context);
 
+    /* The record has the result of the last `rebuild`, if there was one. Until this call, `rebuild` returns 0
+     * for the same data, also after a restart. NULL: `rebuild` forgets a copy when it returns 0. */
+    void (*forget_copy)(void *context);
+
     /* Starts sending a whole copy to the node that made the ticket. NULL: never needed. */
     int (*send_copy)(void *context, const char *node, const char *ticket);
 

@@ -60,19 +60,25 @@ static void print_failovers(const json_t *result)
     }
 }
 
-static void print_without_events(const json_t *result)
+static void print_events(const json_t *result, const char *list)
+{
+    if (tree_size(result, list) == 0)
+        return;
+    putchar('\n');
+    text_table(result, list, "TIME:time", "NODE:node", "EVENT:text");
+}
+
+static void print_with_incidents(const json_t *result)
 {
     print_failovers(result);
+    print_events(result, "incidents");
     text_notes(result);
 }
 
 static void print(const json_t *result)
 {
     print_failovers(result);
-    if (tree_size(result, "events") > 0) {
-        putchar('\n');
-        text_table(result, "events", "TIME:time", "NODE:node", "EVENT:text");
-    }
+    print_events(result, "events");
     text_notes(result);
 }
 
@@ -93,6 +99,8 @@ static int history_show(const struct group *group, const struct call *call)
         tree_number(result, "failover_count", tree_size(history, "failovers"));
     take_last(result, history, "failovers", NULL, asked ? 0 : most);
     take_last(result, history, "events", events ? NULL : "interruption", most);
+    if (!asked && tree_size(history, "incidents") > 0)
+        take_last(result, history, "incidents", NULL, most);
     if (group->resource != NULL && !cluster_has_alert(group->cluster))
         cluster_note(group->cluster,
                      "Without the alert agent, Pacemaker's events are missing, "
@@ -103,8 +111,9 @@ static int history_show(const struct group *group, const struct call *call)
     tree_copy(result, group->cluster, "notes");
     json_decref(history);
     report_result("history", result,
-                  database && tree_size(result, "failovers") > 0
-                      ? print_without_events
+                  database && (tree_size(result, "failovers") > 0 ||
+                               tree_size(result, "incidents") > 0)
+                      ? print_with_incidents
                       : print);
     return COMMAND_GOOD;
 }
@@ -129,7 +138,8 @@ const struct command command_history = {
         "majority are listed after the failovers.\n\n"
         "A database has no view and no first write. Its old primary is demoted "
         "unless its node was lost, and the new one is promoted when it takes "
-        "writes.\n\n"
+        "writes. Its rewinds, full copies and other incidents are listed after "
+        "the failovers, each with its reason.\n\n"
         "The history is that of all replicas that answer, so you can ask on "
         "the node that failed. For another resource of hotwarm, it shows what "
         "the alert agent has recorded on this node.\n\n"

@@ -221,7 +221,8 @@ static const char *cause_of(const struct reading *reading, size_t place,
         if (event.kind == EVENT_NODE_LOST &&
             strcmp(event_get(&event, "target"), old) == 0)
             return "node-lost";
-        if (strcmp(event_get(&event, "host"), old) == 0)
+        if (strcmp(event_get(&event, "host"), old) == 0 &&
+            !event_is_incident(event.kind))
             return event.kind == EVENT_FAILED ? "server-failed" : cause;
     }
     return cause;
@@ -322,6 +323,8 @@ static void add_event(const struct reading *reading, const struct event *event)
         known |= json_equal(json_array_get(list, i), item) != 0;
     if (!known)
         json_array_append(list, item);
+    if (!known && event_is_incident(event->kind))
+        json_array_append(tree_list(reading->history, "incidents"), item);
     json_decref(item);
 }
 

@@ -276,6 +276,9 @@ int failover_monitor_server(struct failover *failover,
     if (rc == 0) {
         failover->out.position = status->position;
         failover->out.writable = status->writable;
+        if (status->refused)
+            memcpy(failover->out.refusal, status->trouble,
+                   sizeof failover->out.refusal);
         if (failover->open_ms > 0 && status->waits_ms > failover->open_ms)
             status->waits_ms = failover->open_ms;
     }

@@ -120,6 +120,8 @@ struct failover_out {
     char why[DECISION_WHY_BYTES]; /* for FAILOVER_WAITS */
     struct health_reason reason;  /* of `why` */
     struct position position;     /* the server's, when it was last asked */
+    char refusal
+        [DRIVER_TROUBLE_BYTES]; /* its trouble, when it was last `refused` */
     enum failover_reads reads;
     bool followed;  /* replication was started just now */
     bool opened;    /* the server was made writable just now */
@@ -160,7 +162,9 @@ struct failover {
                         struct decision_policy *policy);
     /* Before the server is isolated, which may let another node open. May be NULL. */
     void (*note_closing)(void *context);
-    void *online_context; /* of these five */
+    /* As copy_cause_keep. May be NULL. */
+    void (*note_copy)(void *context, const char *why);
+    void *online_context; /* of these calls */
     uint64_t now_ms;      /* since 1970 */
     /* Standbys are not to blame for what a commit has waited before that long ago. 0: no limit. */
     uint64_t open_ms;

@@ -110,11 +110,46 @@ static enum failover_result read_for_copy(struct failover *failover,
                                                   : FAILOVER_DONE;
 }
 
+static void forget_copy(const struct failover *failover)
+{
+    if (failover->driver->forget_copy != NULL)
+        failover->driver->forget_copy(failover->driver_context);
+    if (failover->note_copy != NULL)
+        failover->note_copy(failover->online_context, NULL);
+}
+
+/* The record does not say who has asked for a copy. If this node has, it knows why until it reboots. */
+static void note_cause(const struct failover *failover,
+                       const struct record_node *own,
+                       const struct decision *decision)
+{
+    const char *refusal = failover->out.refusal;
+    char why[DECISION_WHY_BYTES + DRIVER_TROUBLE_BYTES + 2];
+
+    if (failover->note_copy == NULL)
+        return;
+    if (own->copies == 0 || own->empty)
+        snprintf(why, sizeof why, "%s%s%s", decision->why,
+                 *refusal != '\0' ? ": " : "", refusal);
+    else if (own->diverged)
+        snprintf(why, sizeof why,
+                 "the data of %s differ from those of %s in a way that "
+                 "replication cannot repair",
+                 own->name, decision->node);
+    else
+        snprintf(why, sizeof why,
+                 "hotwarm reinit has ordered it, or a reboot has interrupted "
+                 "the last one");
+    failover->note_copy(failover->online_context, why);
+}
+
 /* Records that the data are being replaced, and their position: a member may have
  * acknowledged writes that the copy lacks. */
 static enum failover_result begin_copy(struct failover *failover,
-                                       const char *source, const char *trouble)
+                                       const struct decision *decision,
+                                       const char *trouble)
 {
+    const char *source = decision->node;
     struct record old, record;
     struct record_node *own;
     enum failover_result result;
@@ -138,7 +173,13 @@ static enum failover_result begin_copy(struct failover *failover,
             decision_explain_foreign(own, &failover->policy, failover->out.why);
             return FAILOVER_WAITS;
         }
-        if (own == NULL || own->copies > 0)
+        if (own == NULL)
+            return FAILOVER_DONE;
+        /* An action may have ended just after it had recorded the last copy. */
+        if (own->copies == 0)
+            forget_copy(failover);
+        note_cause(failover, own, decision);
+        if (own->copies > 0)
             return FAILOVER_DONE;
         if (!failover_copy_can_send(&record, source)) {
             failover_explain(
@@ -180,7 +221,7 @@ enum failover_result failover_copy_receive(struct failover *failover,
                                            const struct decision *decision)
 {
     char ticket[RECORD_TICKET_BYTES] = "";
-    enum failover_result result = begin_copy(failover, decision->node, NULL);
+    enum failover_result result = begin_copy(failover, decision, NULL);
     const char *follower = NULL;
     struct fitness_view view;
     int rc;
@@ -197,8 +238,12 @@ enum failover_result failover_copy_receive(struct failover *failover,
         failover->driver->hold_copy(failover->driver_context);
     rc = failover->driver->rebuild(failover->driver_context, decision->node,
                                    ticket);
-    if (rc == 0)
-        return failover_report(failover, false, true);
+    if (rc == 0) {
+        result = failover_report(failover, false, true);
+        if (result == FAILOVER_DONE)
+            forget_copy(failover);
+        return result;
+    }
     if (rc != EINPROGRESS)
         return failover_driver_result(failover, rc);
     failover->out.state = HEALTH_COPYING;
@@ -220,8 +265,7 @@ enum failover_result failover_copy_in_turn(struct failover *failover,
                                            const struct decision *decision,
                                            const char *trouble)
 {
-    const enum failover_result result =
-        begin_copy(failover, decision->node, trouble);
+    const enum failover_result result = begin_copy(failover, decision, trouble);
 
     return result == FAILOVER_DONE ? failover_copy_receive(failover, decision)
                                    : result;

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/database/support/incident.h"
 #include "lib/event.h"
 
 #define NO_CAUSE "-"
@@ -352,6 +353,29 @@ static void demoted(struct note *note)
     write_heard(note, &note->heard);
     event_make(&event, EVENT_DEMOTED, "it is no longer the primary");
     append(note, &event, note->now_ms);
+}
+
+/* The tool shows an event once, however often it was stored. */
+static void store_incidents(struct note *note)
+{
+    struct buf lines = {0};
+    struct event event;
+
+    incident_load(note->action->ocf, &lines);
+    for (size_t at = 0; event_parse(&lines, &at, &event);)
+        append(note, &event, event.at_ms);
+    if (note->store.ctl != NULL && note->store.reply != NULL)
+        incident_forget(note->action->ocf);
+    buf_free(&lines);
+}
+
+void events_store_incidents(struct action *action)
+{
+    struct buf lines = {0};
+
+    if (incident_load(action->ocf, &lines))
+        take_note(action, FAILOVER_DONE, store_incidents);
+    buf_free(&lines);
 }
 
 void events_note_start(struct action *action)

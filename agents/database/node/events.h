@@ -4,7 +4,7 @@
  *   Only the tool reads it, and no decision of an agent depends on it. The list
  *   hotwarm:events:RESOURCE has the last EVENTS_KEPT lines of lib/event.h: started, demoted,
  *   promoted, failover, and failed for the dead server of a primary that was already replaced.
- *   `host` is the node that wrote the line.
+ *   It also has the incidents. `host` is the node that wrote the line.
  *
  *   hotwarm:heard:RESOURCE tells when the last primary was known to take writes. Its demotion
  *   and the next promotion add to that, and the next primary makes a failover of it, which is
@@ -32,7 +32,7 @@
 
 enum { EVENTS_KEPT = 1000 };
 
-/* All are called before role_publish_health, while failover.now_ms is the action's beginning. */
+/* Each events_note_… is called before role_publish_health, while failover.now_ms is the action's beginning. */
 
 void events_note_start(struct action *action);
 
@@ -49,5 +49,8 @@ void events_note_primary(struct action *action, enum failover_result result);
 /* In demote and stop, on any node. `result` is that of the demotion; FAILOVER_FAILED for a server
  * that had ended, FAILOVER_BUSY for one that hung. */
 void events_note_demotion(struct action *action, enum failover_result result);
+
+/* Stores the incidents that wait (support/incident.h), unless the group has failed in this action. */
+void events_store_incidents(struct action *action);
 
 #endif

@@ -183,6 +183,7 @@ enum failover_result role_publish_health(struct action *action,
     role_publish_defects(action, primary);
     if (is_recurring())
         ports_publish(action);
+    events_store_incidents(action);
     return result;
 }
 
@@ -191,6 +192,7 @@ void role_withdraw(struct action *action)
     action->store.deadline_ms = ocf_now_ms() + WITHDRAW_MS;
     record_store_group.write_health(&action->store, action->self, NULL);
     details_withdraw(&action->store, action->self);
+    events_store_incidents(action);
 }
 
 void role_publish_unknown(const struct action *action)

@@ -217,8 +217,8 @@ int pgsql_copy_receive(const struct database *database,
         return EINPROGRESS;
     if (old != NULL && !old->empty && pgsql_installation_is_tested(paths))
         pgsql_position_end(&old->position, &backup.end);
-    if (plan_rewind(&backup, rewinds) &&
-        !pgsql_paths_has(paths, PGSQL_FILE("control")))
+    job.rewinds = plan_rewind(&backup, rewinds);
+    if (job.rewinds && !pgsql_paths_has(paths, PGSQL_FILE("control")))
         return program_end(paths->ocf) != OCF_SUCCESS ||
                PGSQL_SCRIPT(paths, "freeze", paths->data) != OCF_SUCCESS;
     snprintf(path, sizeof path, "%s/" DIRECTORY, paths->data);

@@ -35,6 +35,7 @@ const struct driver pgsql_driver = {.monitor = pgsql_upkeep_and_report,
                                     .rebuild = pgsql_rebuild,
                                     .take_over = pgsql_promote_take_over,
                                     .allow_rewind = pgsql_rebuild_allow_rewind,
+                                    .forget_copy = pgsql_rebuild_forget_copy,
                                     .hold_copy = pgsql_rebuild_hold_copy,
                                     .set_sync = pgsql_sync_set,
                                     .promote = pgsql_promote};

@@ -27,6 +27,14 @@ void pgsql_rebuild_hold_copy(void *context)
     session->holds_copy = true;
 }
 
+void pgsql_rebuild_forget_copy(void *context)
+{
+    struct pgsql_session *session = context;
+
+    if (pgsql_session_find_paths(session))
+        pgsql_copy_drop(&session->paths);
+}
+
 int pgsql_rebuild_set_aside(void *context)
 {
     struct pgsql_session *session = context;
@@ -84,10 +92,5 @@ int pgsql_rebuild(void *context, const char *node,
         rc = take_copy(session, node);
     if (rc == 0)
         rc = pgsql_demote(session);
-    /* Without the time to record this copy, the next call would begin another one. */
-    if (rc == 0 && budget_is_spent(session->database, BUDGET_STOP))
-        return EINPROGRESS;
-    if (rc == 0)
-        pgsql_copy_drop(&session->paths);
     return rc == EBUSY ? EINPROGRESS : rc;
 }

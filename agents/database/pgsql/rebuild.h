@@ -14,9 +14,10 @@
 
 #include "agents/database/driver.h"
 
-/* `allow_rewind`, `hold_copy` and `rebuild` of driver.h. `context` is a struct pgsql_session. */
+/* `allow_rewind`, `hold_copy`, `forget_copy` and `rebuild` of driver.h. `context` is a struct pgsql_session. */
 void pgsql_rebuild_allow_rewind(void *context);
 void pgsql_rebuild_hold_copy(void *context);
+void pgsql_rebuild_forget_copy(void *context);
 int pgsql_rebuild(void *context, const char *node,
                   char ticket[RECORD_TICKET_BYTES]);
 

@@ -12,6 +12,7 @@
 #include "agents/database/redis/old_data.h"
 #include "agents/database/redis/replication.h"
 #include "agents/database/support/budget.h"
+#include "agents/database/support/copy_cause.h"
 
 /* A donor does not answer while it forks for a large copy. */
 enum { PAUSE_MS = 5, LONG_PAUSE_MS = 50, DONOR_TIMEOUT_MS = 8000 };
@@ -315,6 +316,7 @@ int redis_copy_rebuild(void *context, const char *node,
     if (rc == 0)
         rc = change_replid(redis);
     if (rc == 0) {
+        copy_cause_report(redis->ocf, EVENT_COPY, NULL);
         memcpy(source, redis->info.master_host, sizeof source);
         rc = try_donors(redis, record, node, source, true);
         if (rc == 1)

@@ -5,6 +5,7 @@
 #include <syslog.h>
 
 #include "agents/common/program.h"
+#include "agents/database/support/copy_cause.h"
 #include "agents/database/support/smallfile.h"
 
 /* One line: the stage's letter and the count, then a blank and the cause. */
@@ -82,6 +83,7 @@ void copy_attempts_note_sound(const struct ocf *ocf)
 {
     struct attempts attempts;
 
+    copy_cause_keep(ocf, NULL);
     if (!load(ocf, &attempts))
         return;
     if (attempts.stage == SOUND)

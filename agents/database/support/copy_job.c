@@ -6,6 +6,7 @@
 
 #include "agents/database/support/budget.h"
 #include "agents/database/support/copy_attempts.h"
+#include "agents/database/support/copy_cause.h"
 
 enum { PAUSE_MS = 50 };
 
@@ -32,6 +33,8 @@ static int receive(const struct database *database, const struct copy_job *job)
         copy_attempts_fail(database->ocf, cause);
     else if (running)
         return EINPROGRESS;
+    copy_cause_report(database->ocf, job->rewinds ? EVENT_REWIND : EVENT_COPY,
+                      job->obstacle);
     if (job->start(job->context) != 0)
         return 1;
     /* Not before: an action may be ended while it prepares the start. */

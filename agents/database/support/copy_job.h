@@ -25,8 +25,10 @@
 struct copy_job {
     struct smallfile_dir dir; /* the script's */
     uint64_t
-        wait_ms; /* after a start, for a small database to arrive at once */
-    bool held;   /* the new data are only received */
+        wait_ms;  /* after a start, for a small database to arrive at once */
+    bool held;    /* the new data are only received */
+    bool rewinds; /* the script fetches only what differs */
+    const char *obstacle; /* why it does not, for copy_cause.h; may be NULL */
     void *context;
 
     bool (*is_running)(void *context);

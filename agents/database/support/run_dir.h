@@ -29,6 +29,9 @@
  *   hand-back*        handback       the parameters for that worker; while it is being started
  *   copy-attempts     copy_attempts  failed copies; until the node replicates
  *   copy-reason       a driver       a note: how its source has refused it; likewise
+ *   copy-cause        copy_cause     a note: why its data are replaced; until they are, or it replicates
+ *   copy-reported     copy_cause     a note: what the history has been told of that; likewise
+ *   incidents*        incident       events; until the replica group has them
  *   http.role         http_check     a note: "PID primary", relay, standby or closed; until a stop
  *   http.wanted       http_check     a note: what hotwarm-check is to run with; until a stop
  *   http.callback     http_check     all parameters; likewise
