@@ -242,6 +242,14 @@ int ctl_command(struct ctl *ctl, uint64_t deadline_ms, size_t argc,
         buf_printf(&command, "$%zu\r\n%s\r\n", strlen(argv[i]), argv[i]);
     result = send_by(ctl, command.data, command.len, deadline_ms);
     buf_free(&command);
+    return result == 0 ? ctl_await(ctl, deadline_ms, reply) : result;
+}
+
+int ctl_await(struct ctl *ctl, uint64_t deadline_ms, struct redisReply **reply)
+{
+    int result = 0;
+
+    *reply = NULL;
     while (result == 0 && *reply == NULL) {
         result = take_reply(ctl, reply);
         if (result == 0 && *reply == NULL)

@@ -67,6 +67,9 @@ int ctl_socket(const struct ctl *ctl);
 int ctl_command(struct ctl *ctl, uint64_t deadline_ms, size_t argc,
                 const char *const *argv, struct redisReply **reply);
 
+/* Goes on waiting for the reply, after ETIMEDOUT. Returns as ctl_command. */
+int ctl_await(struct ctl *ctl, uint64_t deadline_ms, struct redisReply **reply);
+
 /* Opens, does one command, closes: errors of both. */
 int ctl_ask(const char *path, uint64_t deadline_ms, size_t argc,
             const char *const *argv, struct redisReply **reply);

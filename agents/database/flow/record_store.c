@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,12 +13,27 @@
 #include "lib/mem.h"
 #include "lib/result.h"
 
-enum { HEALTH_LASTS_MS = 60000 };
+enum {
+    HEALTH_LASTS_MS = 60000,
+    DOUBT_MS = 500,  /* without a reply, until the group is tested */
+    RETEST_MS = 100, /* for a group that has failed that test */
+    ELECTION_MS = 10000,
+    PAUSE_MS = 20
+};
+
+/* Not of a connection, because the drivers open their own. */
+static bool prompt, silent;
+
+void record_store_be_prompt(void)
+{
+    prompt = true;
+}
 
 void record_store_open(struct record_store_conn *store, const char *group,
                        const char *resource, uint64_t deadline_ms)
 {
-    *store = (struct record_store_conn){.resource = resource,
+    *store = (struct record_store_conn){.group = group,
+                                        .resource = resource,
                                         .deadline_ms = deadline_ms,
                                         .defects = "",
                                         .health_lasts_ms = HEALTH_LASTS_MS};
@@ -42,6 +58,74 @@ const char *record_store_key(char key[GROUP_KEY_BYTES], const char *format,
     return key;
 }
 
+static uint64_t soon_ms(const struct record_store_conn *store, uint64_t ms)
+{
+    const uint64_t until_ms = ocf_now_ms() + ms;
+
+    return until_ms < store->deadline_ms ? until_ms : store->deadline_ms;
+}
+
+/* A read needs a majority, but no disk. A test that the deadline cuts short proves nothing. */
+static bool answers_reads(const struct record_store_conn *store, uint64_t ms)
+{
+    const char *const argv[] = {"EXISTS", GROUP_KEY(store, RECORD_KEY, NULL)};
+    const uint64_t until_ms = soon_ms(store, ms);
+    struct redisReply *reply;
+    const bool answers =
+        ctl_ask(store->path, until_ms, 2, argv, &reply) != ETIMEDOUT &&
+        (reply == NULL || reply->type != REDIS_REPLY_ERROR);
+
+    freeReplyObject(reply);
+    if (answers || until_ms < store->deadline_ms)
+        silent = prompt && !answers;
+    return answers;
+}
+
+static int run_command(struct record_store_conn *store, size_t argc,
+                       const char *const *argv)
+{
+    if (silent && !answers_reads(store, RETEST_MS))
+        return ETIMEDOUT;
+    int rc = ctl_command(store->ctl,
+                         prompt ? soon_ms(store, DOUBT_MS) : store->deadline_ms,
+                         argc, argv, &store->reply);
+
+    while (rc == ETIMEDOUT && ocf_now_ms() < store->deadline_ms &&
+           answers_reads(store, RECORD_STORE_PROMPT_MS - DOUBT_MS))
+        rc = ctl_await(store->ctl, soon_ms(store, DOUBT_MS), &store->reply);
+    return rc;
+}
+
+/* A replica refuses writes until it has renewed its promotion, which may have happened just now. */
+static bool is_renewing(const struct record_store_conn *store)
+{
+    static const char *const argv[] = {"HOTWARM", "STATUS"};
+    char path[RECORD_STORE_PATH_BYTES];
+    struct redisReply *reply = NULL;
+
+    snprintf(path, sizeof path, "%s/%s.ctl", paths_run_dir(), store->group);
+    if (strstr(store->reply->str, "READONLY") != NULL)
+        ctl_ask(path, soon_ms(store, RECORD_STORE_PROMPT_MS), 2, argv, &reply);
+    const bool renews =
+        strstr(record_store_text(reply), "\nresuming:1") != NULL ||
+        strstr(record_store_text(reply), "\nopen:1") != NULL;
+
+    freeReplyObject(reply);
+    return renews;
+}
+
+/* After a failure: whether to try again. A replica without a majority renews nothing. */
+static bool is_restarting(struct record_store_conn *store)
+{
+    if (!store->interrupted || ocf_now_ms() + PAUSE_MS >= store->deadline_ms)
+        return false;
+    poll(NULL, 0, PAUSE_MS);
+    if (!answers_reads(store, prompt ? RECORD_STORE_PROMPT_MS : ELECTION_MS))
+        return false;
+    store->why[0] = '\0';
+    return true;
+}
+
 const struct redisReply *record_store_send(struct record_store_conn *store,
                                            bool needed, const char *const *argv)
 {
@@ -56,8 +140,11 @@ const struct redisReply *record_store_send(struct record_store_conn *store,
         rc = needed ? ctl_open(&store->ctl, store->path, store->deadline_ms)
                     : ENOTCONN;
     if (rc == 0)
-        rc = ctl_command(store->ctl, store->deadline_ms, argc, argv,
-                         &store->reply);
+        rc = run_command(store, argc, argv);
+    store->interrupted =
+        rc == ECONNRESET || rc == EPIPE ||
+        (needed && rc == 0 && store->reply->type == REDIS_REPLY_ERROR &&
+         is_renewing(store));
     if (rc == 0 && store->reply->type != REDIS_REPLY_ERROR)
         return store->reply;
     if (needed && rc != 0)
@@ -72,6 +159,21 @@ const struct redisReply *record_store_send(struct record_store_conn *store,
         record_store_close(store);
     return NULL;
 }
+
+/* For a command that may be repeated, and is no part of a transaction. */
+static const struct redisReply *insist(struct record_store_conn *store,
+                                       const char *const *argv)
+{
+    const struct redisReply *reply;
+
+    do {
+        reply = record_store_send(store, true, argv);
+    } while (reply == NULL && is_restarting(store));
+    return reply;
+}
+
+#define INSIST(store, ...)                                                     \
+    insist(store, (const char *const[]){__VA_ARGS__, NULL})
 
 const char *record_store_text(const struct redisReply *reply)
 {
@@ -98,9 +200,9 @@ static const char *value_of(const struct redisReply *reply, size_t i)
     return record_store_text(i < reply->elements ? reply->element[i] : NULL);
 }
 
-static int read_record(void *context, struct record *record)
+/* It never continues on another connection, which would have no WATCH. */
+static int try_read(struct record_store_conn *store, struct record *record)
 {
-    struct record_store_conn *store = context;
     const char *key = GROUP_KEY(store, RECORD_KEY, NULL);
     const struct redisReply *reply = GROUP_QUERY(
         store, "MGET", key, GROUP_KEY(store, RECORD_APPENDIX_KEY, NULL));
@@ -120,6 +222,15 @@ static int read_record(void *context, struct record *record)
                    "needs it",
              key);
     return 1;
+}
+
+static int read_record(void *context, struct record *record)
+{
+    while (try_read(context, record) != 0) {
+        if (!is_restarting(context))
+            return 1;
+    }
+    return 0;
 }
 
 void record_store_alert_primary(struct record_store_conn *store,
@@ -154,7 +265,7 @@ static bool same(const struct record *a, const struct record *b)
 
 /* Between WATCH and EXEC. */
 static int exchange(struct record_store_conn *store,
-                    const struct record *record, bool publish)
+                    const struct record *record, bool publish, bool *sent)
 {
     char *text = mem_calloc(1, RECORD_TEXT_BYTES);
     const char *key = GROUP_KEY(store, RECORD_KEY, NULL);
@@ -167,26 +278,51 @@ static int exchange(struct record_store_conn *store,
                     record_appendix(text)) &&
         (!publish || GROUP_QUERY(store, "PUBLISH", key,
                                  record->ending ? RECORD_STORE_ENDING
-                                                : RECORD_STORE_CHANGED)))
+                                                : RECORD_STORE_CHANGED))) {
+        *sent = true;
         reply = GROUP_QUERY(store, "EXEC");
+    }
     free(text);
     if (reply == NULL)
         return 1;
     return reply->type == REDIS_REPLY_ARRAY ? 0 : EAGAIN;
 }
 
-static int write_record(void *context, const struct record *old,
-                        const struct record *record)
+/* *sent: an earlier attempt may have taken effect, or may still do so. Then EAGAIN could be untrue. */
+static int try_write(struct record_store_conn *store, const struct record *old,
+                     const struct record *record, bool *sent)
 {
-    struct record_store_conn *store = context;
+    const bool repeats = *sent;
     struct record now;
 
     if (!GROUP_QUERY(store, "WATCH", GROUP_KEY(store, RECORD_KEY, NULL)) ||
-        read_record(store, &now) != 0)
+        try_read(store, &now) != 0)
         return 1;
-    if (same(old, &now))
-        return exchange(store, record, store->publishes && !same(old, record));
-    return GROUP_QUERY(store, "UNWATCH") ? EAGAIN : 1;
+    const int rc = same(old, &now)
+                       ? exchange(store, record,
+                                  store->publishes && !same(old, record), sent)
+                   : GROUP_QUERY(store, "UNWATCH") ? EAGAIN
+                                                   : 1;
+
+    if (rc != EAGAIN || !repeats)
+        return rc;
+    if (same(record, &now))
+        return 0;
+    snprintf(store->why, sizeof store->why,
+             "the replica group has restarted during a change of the record");
+    return 1;
+}
+
+static int write_record(void *context, const struct record *old,
+                        const struct record *record)
+{
+    bool sent = false;
+    int rc;
+
+    do {
+        rc = try_write(context, old, record, &sent);
+    } while (rc == 1 && is_restarting(context));
+    return rc;
 }
 
 static int read_health(void *context, const struct record *record,
@@ -207,7 +343,7 @@ static int read_health(void *context, const struct record *record,
         get[2 + 2 * i] = record_store_key(keys[i][1], HEALTH_REPORTS_KEY,
                                           store->resource, node);
     }
-    reply = record_store_send(store, true, get);
+    reply = insist(store, get);
     if (reply == NULL)
         return 1;
     for (size_t i = 0; i < record->count; i++) {
@@ -228,14 +364,13 @@ static int write_health(void *context, const char *node,
     struct buf report = {0};
 
     if (health == NULL)
-        return !GROUP_QUERY(store, "SET",
-                            GROUP_KEY(store, HEALTH_REPORTS_KEY, node), "1") ||
-               !GROUP_QUERY(store, "DEL", key);
+        return !INSIST(store, "SET", GROUP_KEY(store, HEALTH_REPORTS_KEY, node),
+                       "1") ||
+               !INSIST(store, "DEL", key);
     health_print(health, text);
     snprintf(lasts, sizeof lasts, "%" PRIu64, store->health_lasts_ms);
     buf_printf(&report, "%s%s", text, store->defects);
-    const int rc =
-        !GROUP_QUERY(store, "SET", key, buf_text(&report), "PX", lasts);
+    const int rc = !INSIST(store, "SET", key, buf_text(&report), "PX", lasts);
 
     buf_free(&report);
     return rc;

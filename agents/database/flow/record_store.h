@@ -11,6 +11,8 @@
  *
  *   Every node has to write, so the group is a hot one, with all its replicas promoted.
  *
+ *   The calls of record_store_group outlast a restart of the local hotwarmd.
+ *
  * INVARIANTS (tests/ocf/database)
  *   No call outlasts the deadline.
  */
@@ -30,11 +32,13 @@ enum { GROUP_KEY_BYTES = RECORD_STORE_PATH_BYTES + DATABASE_POOLERS_BYTES };
 
 struct record_store_conn {
     char path[RECORD_STORE_PATH_BYTES];
-    const char *resource;
+    const char *group, *resource;
     uint64_t deadline_ms;
     uint64_t health_lasts_ms;
     const char *defects; /* lines that are appended to the health */
     bool publishes;
+    bool
+        interrupted; /* the last GROUP_QUERY has failed because the replica restarts */
     struct ctl *ctl;
     struct redisReply *reply;         /* the last one */
     char why[RECORD_STORE_WHY_BYTES]; /* why the last call failed */
@@ -43,10 +47,15 @@ struct record_store_conn {
 /* Its context is a struct record_store_conn. */
 extern const struct record_store record_store_group;
 
-/* `deadline_ms`: as ocf_now_ms. Connects with the first call. `resource` must outlive it. */
+/* `deadline_ms`: as ocf_now_ms. Connects with the first call. The names must outlive it. */
 void record_store_open(struct record_store_conn *store, const char *group,
                        const char *resource, uint64_t deadline_ms);
 void record_store_close(struct record_store_conn *store);
+
+/* For all connections of this process, from now on: a command is waited for only while the group
+ * answers reads. So a slow disk is waited out, and a missing majority costs RECORD_STORE_PROMPT_MS once. */
+enum { RECORD_STORE_PROMPT_MS = 2500 };
+void record_store_be_prompt(void);
 
 /* A key of keys.h, which lasts to the end of the block. `name` is NULL if it has only one place. */
 const char *record_store_key(char key[GROUP_KEY_BYTES], const char *format,

@@ -7,6 +7,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "agents/common/followers.h"
 #include "agents/common/instance.h"
 #include "agents/common/paths.h"
 #include "agents/common/runfile.h"
@@ -15,6 +16,7 @@
 #include "agents/database/report/pulse.h"
 #include "agents/database/routing/http_check.h"
 #include "agents/database/rules/precondition.h"
+#include "agents/database/support/copy_cause.h"
 #include "agents/database/support/run_dir.h"
 #include "lib/event.h"
 
@@ -34,6 +36,7 @@ static void ask_daemon(struct action *action)
     struct instance instance;
     struct ctl_status status;
     char why[INSTANCE_WHY_MAX];
+    const uint64_t soon_ms = ocf_now_ms() + RECORD_STORE_PROMPT_MS;
     const char *text;
 
     if (action->asked)
@@ -41,8 +44,11 @@ static void ask_daemon(struct action *action)
     action->asked = true;
     instance_init(&instance, paths_run_dir(),
                   ocf_text(action->ocf, DATABASE_GROUP), NULL);
-    if (instance_look(&instance, action->store.deadline_ms, &status, why) !=
-        INSTANCE_RUNNING)
+    if (instance_look(&instance,
+                      soon_ms < action->store.deadline_ms
+                          ? soon_ms
+                          : action->store.deadline_ms,
+                      &status, why) != INSTANCE_RUNNING)
         return;
     text = ctl_status_get(&status, "online");
     if (text != NULL)
@@ -136,6 +142,13 @@ static void note_closing(void *context)
     http_check_resign(action->ocf);
 }
 
+static void note_copy(void *context, const char *why)
+{
+    const struct action *action = context;
+
+    copy_cause_keep(action->ocf, why);
+}
+
 /* The default of clone-max includes remote nodes. */
 static unsigned count_instances(const struct nodes *nodes)
 {
@@ -174,6 +187,18 @@ static void find_self(struct action *action)
 
 /* --- begin and end --- */
 
+/* Pacemaker starts no replica while an action runs. These succeed without the group, and so does
+ * a promotion that only confirms the role. */
+static bool does_without_group(const struct ocf *ocf)
+{
+    const char *name = ocf_action_name(ocf);
+
+    if (strcmp(name, "promote") == 0)
+        return followers_is_promoted(ocf_instance(ocf));
+    return strcmp(name, "monitor") == 0 || strcmp(name, "notify") == 0 ||
+           strcmp(name, "demote") == 0 || strcmp(name, "stop") == 0;
+}
+
 void action_begin_apart(struct action *action, struct ocf *ocf)
 {
     const struct database_kind *kind = ocf_kind(ocf);
@@ -196,6 +221,8 @@ void action_begin_apart(struct action *action, struct ocf *ocf)
                          : "",
                      &database->links);
     database->routes = &action->routes;
+    if (does_without_group(ocf))
+        record_store_be_prompt();
     /* A group that does not answer leaves time for the server. */
     record_store_open(&action->store, ocf_text(ocf, DATABASE_GROUP),
                       ocf_instance(ocf), budget_action_ms(ocf, BUDGET_RECORD));
@@ -228,6 +255,7 @@ void action_begin_apart(struct action *action, struct ocf *ocf)
         .open_ms = since_reopening_ms(ocf),
         .count_nodes = count_nodes,
         .note_closing = note_closing,
+        .note_copy = note_copy,
         .online_context = action,
         .now_ms = event_now_ms()};
 }
