@@ -404,9 +404,11 @@ static int make_conninfo(const struct pgsql_session *session, const char *node,
     bool streams = strcmp(as, session->database->self) == 0;
     bool relays = streams && pgsql_site_is_node(node);
     /* Only a standby gets the short timeout: a copy may stall for longer, and a shutdown ends
-     * its senders. */
-    const char *options = streams ? "-cwal_sender_timeout=5s"
-                                  : "'" COPY_OPTIONS QUERY_OPTIONS "'";
+     * its senders. The WAL receiver ignores connect_timeout, and TCP alone would try a primary behind
+     * a closed filter again only after 7, 15 and 31 s. */
+    const char *options = streams
+                              ? "-cwal_sender_timeout=5s tcp_user_timeout=5000"
+                              : "'" COPY_OPTIONS QUERY_OPTIONS "'";
     int len;
 
     if (relays)
