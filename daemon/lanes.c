@@ -391,6 +391,11 @@ size_t lanes_count(const struct lanes *lanes, size_t *others)
     return ready;
 }
 
+bool lanes_have_lost_helper(const struct lanes *lanes)
+{
+    return lanes->port != 0 && lanes->laneio.fd == 0;
+}
+
 bool lanes_drain(struct lanes *lanes)
 {
     bool empty = true;

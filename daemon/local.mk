@@ -161,6 +161,7 @@ daemon_libs = libdaemon.a $(shell_libs) $(core_libs) $(tcp_libs) $(ground_libs) 
 
 sbin_PROGRAMS += hotwarmd
 hotwarmd_SOURCES = daemon/main.c daemon/allocator.c daemon/allocator.h \
+	daemon/kept.c daemon/kept.h \
 	daemon/out_of_memory.c daemon/out_of_memory.h
 hotwarmd_LDADD = $(JEMALLOC_LIBS) $(daemon_libs)
 

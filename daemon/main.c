@@ -14,6 +14,7 @@
 #include "daemon/disk.h"
 #include "daemon/frontend/frontend.h"
 #include "daemon/frontend/session.h"
+#include "daemon/kept.h"
 #include "daemon/lease/lease_service.h"
 #include "daemon/offline.h"
 #include "daemon/options.h"
@@ -47,6 +48,7 @@ struct hotwarmd {
     struct options options;
     qb_loop_t *loop;
     struct core *core;
+    struct kept *kept;
     struct effects effects;
     struct disk disk;
     struct ring ring;
@@ -123,6 +125,16 @@ static void on_effect(struct hotwarmd *d, const struct effect *effect)
     }
 }
 
+static void keep_orders(const struct hotwarmd *d,
+                        const struct core_event *event)
+{
+    d->kept->promoted = core_is_wanted(d->core);
+    if (event->kind == CORE_TUNE) {
+        d->kept->tuning = event->u.tuning;
+        d->kept->tuned = true;
+    }
+}
+
 static void step(void *context, struct core_event *event)
 {
     struct hotwarmd *d = context;
@@ -134,6 +146,7 @@ static void step(void *context, struct core_event *event)
     pubsub_refill(&d->frontend.connections.pubsub);
     effects_reset(&d->effects);
     core_step(d->core, event, &d->effects);
+    keep_orders(d, event);
     for (size_t i = 0; i < d->effects.count; i++)
         on_effect(d, &d->effects.list[i]);
     disk_settle(&d->disk); /* after the messages: others flush meanwhile */
@@ -208,6 +221,9 @@ static void on_alive(void *data)
     struct hotwarmd *d = data;
     struct core_status status;
 
+    /* Only a new process may start that helper. */
+    if (d->options.kept_fd >= 0 && lanes_have_lost_helper(&d->ring.lanes))
+        end(d, 1);
     linkio_say(&d->link, "alive");
     core_status(d->core, &status);
     if (!d->why_told || strcmp(status.why, d->why) != 0) {
@@ -312,7 +328,7 @@ static int start(struct hotwarmd *d, char *error, size_t error_size)
     rc = frontend_open(&d->frontend, d->loop, error, error_size);
     if (rc != 0)
         return rc;
-    lease_service_open(&d->leases, &d->frontend, &d->ring);
+    lease_service_open(&d->leases, &d->kept->lease, &d->frontend, &d->ring);
     rc = watch_open(&d->watch, &d->frontend, &d->ring);
     if (rc != 0) {
         snprintf(error, error_size, "cannot start a thread: %s", strerror(rc));
@@ -324,11 +340,26 @@ static int start(struct hotwarmd *d, char *error, size_t error_size)
     return 0;
 }
 
+/* The supervisor still has the last process' score, and the core tells only a change. */
+static void take_over_orders(struct hotwarmd *d)
+{
+    struct core_event event = {.kind = CORE_TUNE, .u.tuning = d->kept->tuning};
+    struct core_status status;
+
+    step(d, &event);
+    core_status(d->core, &status);
+    linkio_say(&d->link, "score %d", status.score);
+}
+
 static void begin(struct hotwarmd *d)
 {
     struct core_event event = {.kind = CORE_CONNECTED};
 
+    if (d->kept->promoted)
+        core_resume(d->core);
     step(d, &event);
+    if (d->kept->tuned)
+        take_over_orders(d);
     ring_begin(&d->ring);
     if (d->options.standalone)
         ask(d, CORE_PROMOTE);
@@ -386,6 +417,7 @@ int main(int argc, char **argv)
         log_set_debug(true);
     if (d.options.standalone && standalone_prepare(&d.options) != 0)
         return 1;
+    d.kept = kept_open(d.options.kept_fd);
     if (!d.options.standalone && d.options.lanes)
         ring_prepare(&d.ring, d.options.lane_port);
     /* A kernel without it is no reason not to serve. */

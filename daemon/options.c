@@ -39,6 +39,7 @@ enum option_code {
     OPTION_DATA_FD,
     OPTION_CONTROL_FD,
     OPTION_LINK_FD,
+    OPTION_KEPT_FD,
     OPTION_TCP_FD,
     OPTION_SECRET_FD,
     OPTION_TLS,
@@ -189,6 +190,12 @@ static const struct usage_option rows[OPTIONS] = {
                         .value = "N",
                         .text = "Descriptor of the connection to "
                                 "hotwarm-supervise.",
+                        .low = FD_MIN,
+                        .high = FD_MAX},
+    [OPTION_KEPT_FD] = {.name = "kept-fd",
+                        .value = "N",
+                        .text = "Descriptor of a file that keeps the role for "
+                                "a restart.",
                         .low = FD_MIN,
                         .high = FD_MAX},
     [OPTION_TCP_FD] = {.name = "tcp-fd",
@@ -433,6 +440,8 @@ static int take(const struct parse *parse, enum option_code code,
         return take_small(parse, row, value, &options->node);
     case OPTION_LINK_FD:
         return take_fd(parse, row, value, &options->link_fd);
+    case OPTION_KEPT_FD:
+        return take_fd(parse, row, value, &options->kept_fd);
     case OPTION_TCP_FD:
         return take_fd(parse, row, value, &options->tcp_fd);
     case OPTION_SECRET_FD:
@@ -600,6 +609,7 @@ int options_parse(struct options *options, int argc, char **argv, char *error,
         .data_fd = -1,
         .control_fd = -1,
         .link_fd = -1,
+        .kept_fd = -1,
         .tcp_fd = -1,
         .secret_fd = -1,
         .lock_fd = -1,

@@ -61,6 +61,7 @@ struct options {
     int data_fd; /* -1: not given */
     int control_fd;
     int link_fd;
+    int kept_fd;
     int tcp_fd;    /* listening; for its clients … */
     int secret_fd; /* … this file has the password */
     int lock_fd; /* of STATE_DIR/lock, with an offline action */

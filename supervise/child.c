@@ -44,9 +44,18 @@ struct child {
 
 /* ---- in the new process, before exec ---- */
 
-enum { DATA_FD = 3, CONTROL_FD, LINK_FD, LOCK_FD, TCP_FD, SECRET_FD, ALL_FDS };
+enum {
+    DATA_FD = 3,
+    CONTROL_FD,
+    LINK_FD,
+    LOCK_FD,
+    TCP_FD,
+    SECRET_FD,
+    KEPT_FD,
+    ALL_FDS
+};
 
-enum { GIVEN_MAX = ALL_FDS - DATA_FD, ARGUMENT_SIZE = 24, ARGUMENT_COUNT = 38 };
+enum { GIVEN_MAX = ALL_FDS - DATA_FD, ARGUMENT_SIZE = 24, ARGUMENT_COUNT = 40 };
 
 struct launching {
     const struct child_settings *settings;
@@ -61,8 +70,8 @@ static int arrange_descriptors(const struct launching *launching)
     const struct child_settings *settings = launching->settings;
     int given[GIVEN_MAX] = {settings->data_fd, settings->control_fd,
                             launching->link,   settings->lock_fd,
-                            settings->tcp_fd,  settings->secret_fd};
-    int count = settings->tcp_fd >= 0 ? GIVEN_MAX : TCP_FD - DATA_FD;
+                            settings->tcp_fd,  settings->secret_fd,
+                            settings->kept_fd};
     int null = open("/dev/null", O_RDWR | O_CLOEXEC);
 
     if (null < 0)
@@ -72,16 +81,20 @@ static int arrange_descriptors(const struct launching *launching)
             return errno;
     }
     /* First out of the way, lest one lands on another. */
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; i < GIVEN_MAX; i++) {
+        if (given[i] < 0)
+            continue;
         given[i] = fcntl(given[i], F_DUPFD_CLOEXEC, ALL_FDS);
         if (given[i] < 0)
             return errno;
     }
-    for (int i = 0; i < count; i++) {
-        if (dup2(given[i], DATA_FD + i) < 0)
+    for (int i = 0; i < GIVEN_MAX; i++) {
+        if (given[i] < 0)
+            close(DATA_FD + i);
+        else if (dup2(given[i], DATA_FD + i) < 0)
             return errno;
     }
-    if (syscall(SYS_close_range, (unsigned)(DATA_FD + count), ~0U, 0) < 0)
+    if (syscall(SYS_close_range, (unsigned)ALL_FDS, ~0U, 0) < 0)
         return errno;
     return 0;
 }
@@ -158,11 +171,15 @@ static void make_arguments(struct launching *launching)
     snprintf(numbers[4], ARGUMENT_SIZE, "%u", options->instances);
     snprintf(numbers[5], ARGUMENT_SIZE, "%u", options->lane_port);
     memcpy(launching->arguments, arguments, sizeof(arguments));
-    if (launching->settings->tcp_fd < 0)
-        return;
     size_t count = 0;
     while (launching->arguments[count] != NULL)
         count++;
+    if (launching->settings->kept_fd >= 0) {
+        launching->arguments[count++] = "--kept-fd";
+        launching->arguments[count++] = "9";
+    }
+    if (launching->settings->tcp_fd < 0)
+        return;
     memcpy(launching->arguments + count, tcp, sizeof(tcp));
     if (launching->settings->tls_files != NULL)
         launching->arguments[count + sizeof(tcp) / sizeof(tcp[0])] = "--tls";

@@ -18,6 +18,7 @@
  *     6    the lock on the state directory, only to hold it
  *     7    with --listen: its TCP socket, listening
  *     8    with --listen: the password file, open
+ *     9    of a hot group: GROUP.kept (daemon/kept.h)
  *
  *   The files for TLS go over the link: before it starts, and when they have changed.
  *
@@ -60,6 +61,7 @@ struct child_settings {
     struct tls_files *tls_files; /* NULL: no TLS; lives as long as the child */
     const int *tls_fds;          /* what tls_files_open made of them */
     int lock_fd;
+    int kept_fd; /* -1: none */
     bool keep_output;
 };
 

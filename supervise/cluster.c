@@ -603,7 +603,8 @@ struct cluster *cluster_new(qb_loop_t *loop,
     cluster->loop = loop;
     cluster->settings = *settings;
     cluster->score_wanted = UNKNOWN;
-    cluster->score_known = has_scores(cluster) ? UNKNOWN : 0;
+    cluster->score_known =
+        has_scores(cluster) && !settings->resumes ? UNKNOWN : 0;
     cluster->pause = (struct timer){
         .loop = loop, .fire = cluster_on_pause, .context = cluster};
     cluster->again = (struct timer){

@@ -76,6 +76,7 @@ struct cluster_settings {
     uint32_t score_interval_ms; /* 0: there will never be a score */
     uint32_t hold_ms;
     uint32_t report_delay_ms; /* a part of CLUSTER_REPORT_MS */
+    bool resumes; /* the score of an earlier life stays until the first one */
 };
 
 /* Never NULL. */

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/journal.h"
 #include "lib/log.h"
 #include "lib/mem.h"
 #include "supervise/cluster.h"
@@ -14,7 +15,15 @@
 #include "supervise/fencing.h"
 #include "supervise/timer.h"
 
-enum state { STARTING, SERVING, STOPPING, REPORTING, CLEARING, GONE };
+enum state {
+    STARTING,
+    SERVING,
+    RESTARTING,
+    STOPPING,
+    REPORTING,
+    CLEARING,
+    GONE
+};
 
 struct life {
     qb_loop_t *loop;
@@ -26,6 +35,9 @@ struct life {
     struct fencing *fencing;
     struct timer grace;
     uint64_t grace_ends_ms;
+    struct timer restart; /* the child's callbacks may not free it */
+    unsigned restarts;    /* since a daemon has lasted */
+    uint64_t ready_ms;
     bool stop_asked;
     bool cleared;
     char tuned[CONTROL_LINE_MAX]; /* "": not, or not to be relied on */
@@ -61,6 +73,7 @@ static void life_on_cleared(void *context)
 static void clear(struct life *life)
 {
     life->state = CLEARING;
+    sockets_give_up(life->settings.sockets);
     cluster_clear(life->cluster, life_on_cleared, life);
 }
 
@@ -73,6 +86,7 @@ static void life_on_reported(void *context)
 static void report(struct life *life)
 {
     life->state = REPORTING;
+    sockets_give_up(life->settings.sockets);
     life->status = 1;
     cluster_report(life->cluster, life_on_reported, life);
 }
@@ -81,8 +95,9 @@ static void report(struct life *life)
 
 static void on_ready(struct life *life)
 {
-    if (life->state != STARTING)
+    if (life->state != STARTING && life->state != RESTARTING)
         return;
+    life->ready_ms = timer_now_ms();
     life->state = SERVING;
     log_info("%s: the daemon (pid %d) is ready", life->settings.options->group,
              (int)child_pid(life->child));
@@ -132,10 +147,18 @@ static void life_on_said(void *context, const struct link_message *message)
         return;
     case LINK_ALIVE:
         life->memory_kills = process_memory_kills();
+        if (timer_now_ms() - life->ready_ms >= LIFE_LASTED_MS)
+            life->restarts = 0;
         return;
     default:
         return;
     }
+}
+
+static bool may_restart(const struct life *life)
+{
+    return life->settings.sockets->kept >= 0 && life->reason[0] == '\0' &&
+           life->restarts < LIFE_RESTARTS;
 }
 
 static void life_on_silent(void *context)
@@ -149,7 +172,8 @@ static void life_on_silent(void *context)
             life->settings.options->group, (int)child_pid(life->child),
             life->settings.options->hang_timeout_ms);
     child_kill(life->child);
-    report(life);
+    if (!may_restart(life))
+        report(life);
 }
 
 static void fail_start(struct life *life, const char *end)
@@ -173,7 +197,8 @@ static void check_memory_kill(struct life *life, const struct process_end *end)
         LINK_OUT_OF_MEMORY ": the kernel has killed hotwarmd; give it more "
                            "memory, then lower max_memory and delete keys";
 
-    if ((life->state != STARTING && life->state != SERVING) ||
+    if ((life->state != STARTING && life->state != SERVING &&
+         life->state != RESTARTING) ||
         !end->signalled || end->code != SIGKILL ||
         process_memory_kills() == life->memory_kills)
         return;
@@ -199,7 +224,13 @@ static void life_on_ended(void *context, const struct process_end *end)
         fail_start(life, text);
         return;
     case SERVING:
-        report(life);
+    case RESTARTING:
+        if (may_restart(life) && (end->signalled || end->code != 0)) {
+            life->state = RESTARTING;
+            timer_arm(&life->restart, 0);
+        } else {
+            report(life);
+        }
         return;
     case STOPPING:
         timer_stop(&life->grace);
@@ -241,7 +272,13 @@ static void stop(struct life *life, uint64_t grace_ms)
     switch (life->state) {
     case STARTING:
     case SERVING:
+    case RESTARTING:
         log_info("%s: stopping", life->settings.options->group);
+        if (life->restart.armed) {
+            timer_stop(&life->restart);
+            clear(life);
+            return;
+        }
         launch_failed(life->settings.launch,
                       "it was stopped while it was starting");
         life->state = STOPPING;
@@ -389,6 +426,57 @@ static const struct control_calls control_calls = {.stop = life_on_stop,
 static const struct fencing_calls fencing_calls = {.marked = life_on_marked,
                                                    .fenced = life_on_fenced};
 
+/* The last daemon has read the files, and a TCP client is better off at another replica. So these
+ * are opened again. */
+static int restart(struct life *life, char error[LINK_MAX])
+{
+    const struct options *options = life->settings.options;
+    struct sockets *sockets = life->settings.sockets;
+    struct child_settings settings = *life->settings.child;
+    struct child *child = NULL;
+    int rc = 0;
+
+    if (options->listen != NULL)
+        rc = sockets_open_tcp(sockets, options->listen, options->passwd_file,
+                              error, LINK_MAX);
+    if (rc == 0 && settings.tls_files != NULL)
+        rc = tls_files_open(settings.tls_files, sockets->tls, error, LINK_MAX);
+    settings.tcp_fd = sockets->tcp;
+    settings.secret_fd = sockets->secret;
+    if (rc == 0)
+        rc = child_start(life->loop, &settings, &child_calls, life, &child);
+    if (rc != 0)
+        return rc;
+    sockets_hand_over(sockets);
+    child_free(life->child);
+    life->child = child;
+    fencing_free(life->fencing);
+    life->fencing = fencing_new(life->loop, options, &fencing_calls, life);
+    return 0;
+}
+
+static void life_on_restart(void *context)
+{
+    struct life *life = context;
+    const struct options *options = life->settings.options;
+    char error[LINK_MAX] = "";
+    struct event event;
+    const int rc = restart(life, error);
+
+    if (rc != 0) {
+        log_err("%s: cannot start the daemon again: %s", options->group,
+                error[0] != '\0' ? error : strerror(rc));
+        report(life);
+        return;
+    }
+    life->restarts++;
+    log_warn("%s: starting the daemon again", options->group);
+    event_make(&event, EVENT_DIED,
+               "its process has ended or hung, and is started again");
+    event_add(&event, "resource", options->resource);
+    journal_send(options->resource, &event);
+}
+
 int life_start(qb_loop_t *loop, const struct life_settings *settings,
                struct life **out, char *error, size_t error_size)
 {
@@ -400,6 +488,8 @@ int life_start(qb_loop_t *loop, const struct life_settings *settings,
     life->memory_kills = process_memory_kills();
     life->grace = (struct timer){
         .loop = loop, .fire = life_on_grace_over, .context = life};
+    life->restart =
+        (struct timer){.loop = loop, .fire = life_on_restart, .context = life};
     life->cluster =
         cluster_new(loop, &(struct cluster_settings){
                               .resource = options->resource,
@@ -407,6 +497,7 @@ int life_start(qb_loop_t *loop, const struct life_settings *settings,
                               .group = options->group,
                               .tools_dir = options->tools_dir,
                               .score_interval_ms = options->score_interval_ms,
+                              .resumes = options->resume,
                               .hold_ms = options->hold_ms});
     life->fencing = fencing_new(loop, options, &fencing_calls, life);
     int rc = control_open(loop, settings->sockets->fds[SOCKETS_SUPERVISOR],
@@ -436,6 +527,7 @@ void life_free(struct life *life)
     if (life == NULL)
         return;
     timer_stop(&life->grace);
+    timer_stop(&life->restart);
     fencing_free(life->fencing);
     child_free(life->child);
     cluster_free(life->cluster); /* may still answer */

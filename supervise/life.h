@@ -19,6 +19,12 @@
  *
  *   - nothing to do; . cannot happen.
  *
+ *   In a hot group, "silent" and "ended" lead from serving to *restarting*: another daemon
+ *   starts, and Pacemaker is not told, because it would first stop all that is ordered after
+ *   the replica. From there, "ready" leads to serving, and the rest is as from serving. A daemon is
+ *   not started again if it has ended with success or has given a reason, nor after
+ *   LIFE_RESTARTS restarts in a row that have each served for less than LIFE_LASTED_MS.
+ *
  * INVARIANTS
  *   Pacemaker is told of a failure at most once, and never once a stop was
  *   asked for. A failure before "ready" is told by the start alone.
@@ -40,6 +46,8 @@
 #include "supervise/launch.h"
 #include "supervise/options.h"
 #include "supervise/sockets.h"
+
+enum { LIFE_RESTARTS = 5, LIFE_LASTED_MS = 30000 };
 
 struct life_settings {
     const struct options *options;

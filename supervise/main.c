@@ -79,6 +79,9 @@ static int prepare(struct supervisor *supervisor)
                             error, size);
     if (rc != 0)
         sockets_remove(&supervisor->sockets);
+    else if (strcmp(options->mode, "hot") == 0)
+        sockets_open_kept(&supervisor->sockets, options->run_dir,
+                          options->group, options->resume);
     return rc;
 }
 
@@ -109,6 +112,7 @@ static int begin(struct supervisor *supervisor)
                          : NULL,
         .tls_fds = supervisor->sockets.tls,
         .lock_fd = supervisor->lock_fd,
+        .kept_fd = supervisor->sockets.kept,
         .keep_output = supervisor->options.foreground,
     };
     supervisor->stop = (struct startup_stop){on_stop, supervisor};

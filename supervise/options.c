@@ -52,6 +52,7 @@ static const struct row rows[] = {
      3600000,
      {0}},
     {"hold", NUMBER_SMALL, false, AT(hold_ms), 0, 3600000, {0}},
+    {"resume", FLAG, false, AT(resume), 0, 0, {0}},
     {"foreground", FLAG, false, AT(foreground), 0, 0, {0}},
     {"help", FLAG, false, AT(help), 0, 0, {0}},
 };
@@ -123,7 +124,7 @@ const char *options_usage(void)
            "         [--instances N] [--node NAME] [--user NAME]\n"
            "         [--daemon PATH] [--fencewatch PATH] [--run-dir DIR]\n"
            "         [--tools-dir DIR] [--score-interval MS] [--hold MS]\n"
-           "         [--foreground]\n"
+           "         [--resume] [--foreground]\n"
            "         [--help] [--version]\n"
            "Starts hotwarmd for one replica group and watches it. The agent\n"
            "ocf:hotwarm:replica calls this program. To try a replica by hand, "

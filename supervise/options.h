@@ -53,6 +53,7 @@ struct options {
     uint32_t score_interval_ms;
     uint32_t hold_ms;
     char **arguments; /* all of them, as they came; ends with NULL */
+    bool resume;      /* in place of a supervisor that has died */
     bool foreground;
     bool help;
 };

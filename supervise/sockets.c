@@ -1,6 +1,7 @@
 #include "supervise/sockets.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <grp.h>
 #include <stdio.h>
 #include <string.h>
@@ -121,8 +122,11 @@ int sockets_make(struct sockets *sockets, const char *run_dir,
 {
     gid_t gids[SOCKETS_COUNT];
 
-    *sockets = (struct sockets){
-        .fds = {-1, -1, -1}, .tcp = -1, .secret = -1, .tls = {-1, -1, -1}};
+    *sockets = (struct sockets){.fds = {-1, -1, -1},
+                                .tcp = -1,
+                                .secret = -1,
+                                .kept = -1,
+                                .tls = {-1, -1, -1}};
     int rc = find_groups(socket_group, gids, error, error_size);
     if (rc == 0)
         rc = make_paths(sockets, run_dir, group, error, error_size);
@@ -180,6 +184,20 @@ int sockets_open_tcp(struct sockets *sockets, const char *listen,
     return rc;
 }
 
+void sockets_open_kept(struct sockets *sockets, const char *run_dir,
+                       const char *group, bool resume)
+{
+    char *path = sockets->kept_path;
+
+    snprintf(path, sizeof(sockets->kept_path), "%s/%s.kept", run_dir, group);
+    if (resume)
+        sockets->kept = open(path, O_RDWR | O_NOFOLLOW | O_CLOEXEC);
+    if (sockets->kept >= 0)
+        return;
+    unlink(path);
+    sockets->kept = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+}
+
 static void close_one(int *fd)
 {
     if (*fd >= 0)
@@ -189,22 +207,30 @@ static void close_one(int *fd)
 
 void sockets_hand_over(struct sockets *sockets)
 {
-    close_one(&sockets->fds[SOCKETS_DATA]);
-    close_one(&sockets->fds[SOCKETS_CONTROL]);
+    if (sockets->kept < 0) {
+        close_one(&sockets->fds[SOCKETS_DATA]);
+        close_one(&sockets->fds[SOCKETS_CONTROL]);
+    }
     close_one(&sockets->tcp);
     close_one(&sockets->secret);
     tls_files_close(sockets->tls);
 }
 
+void sockets_give_up(struct sockets *sockets)
+{
+    if (sockets->kept >= 0)
+        unlink(sockets->kept_path);
+    close_one(&sockets->kept);
+    sockets_hand_over(sockets);
+}
+
 void sockets_remove(struct sockets *sockets)
 {
+    sockets_give_up(sockets);
     for (size_t i = 0; i < SOCKETS_COUNT; i++) {
         unlink(sockets->paths[i]);
         close_one(&sockets->fds[i]);
     }
-    close_one(&sockets->tcp);
-    close_one(&sockets->secret);
-    tls_files_close(sockets->tls);
     if (sockets->link[0] != '\0')
         unlink(sockets->link);
 }

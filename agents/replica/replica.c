@@ -28,6 +28,7 @@ enum {
     GONE_MS = 500,   /* for so long a daemon that was ready may be missed */
     WHY_MS = 1000,   /* kept back to ask why a promotion did not happen */
     SCORE_MS = 3000, /* for Pacemaker to take a score */
+    ROUND_MS = 3000, /* of a promotion, between looks at who is online */
     ASK_MS = 500     /* for the supervisor to answer */
 };
 
@@ -188,13 +189,16 @@ static int await_answer(const struct ocf *ocf, const struct instance *instance)
     return OCF_ERR_GENERIC;
 }
 
-static int begin(const struct ocf *ocf, const struct instance *instance)
+static int begin(const struct ocf *ocf, const struct instance *instance,
+                 bool resume)
 {
     struct argv argv = {0};
     int code;
 
     /* It ends when the daemon is ready, or has failed. */
     arguments_fill(ocf, &argv);
+    if (resume)
+        argv_add(&argv, "--resume");
     code = launch_run(ocf, argv.words);
     argv_free(&argv);
     if (code == OCF_SUCCESS)
@@ -212,7 +216,7 @@ static int replica_start(struct ocf *ocf)
     if (code != OCF_NOT_RUNNING)
         return code == OCF_ERR_GENERIC ? code : OCF_SUCCESS;
     find_instance(ocf, &instance);
-    return begin(ocf, &instance);
+    return begin(ocf, &instance, false);
 }
 
 /* --- parameters that have changed --- */
@@ -252,7 +256,7 @@ static int begin_anew(const struct ocf *ocf, const struct instance *instance)
     find_started(ocf, &started);
     if (instance_stop(&started, ocf_part_ms(ocf, 1, 4), ocf_part_ms(ocf, 1, 2),
                       &killed, why))
-        return begin(ocf, instance);
+        return begin(ocf, instance, false);
     ocf_reason(ocf, "%s", why);
     return OCF_ERR_GENERIC;
 }
@@ -266,6 +270,15 @@ static bool is_managed(const struct ocf *ocf, const struct instance *instance)
            strncmp(text, "managed yes\n", 12) == 0;
 }
 
+static bool has_typo(const struct ocf *ocf)
+{
+    for (size_t i = 0; i < REPLICA_PARAMS; i++) {
+        if (!ocf_good(ocf, i))
+            return true;
+    }
+    return false;
+}
+
 /* For a monitor that has found it running. One that is promoted is not restarted:
  * where Pacemaker manages it, it does that by itself. A typo changes nothing. */
 static int keep_up(const struct ocf *ocf, const struct instance *instance,
@@ -273,11 +286,7 @@ static int keep_up(const struct ocf *ocf, const struct instance *instance,
 {
     char verb[INSTANCE_VERB_MAX], lines[ARGUMENTS_BYTES];
 
-    for (size_t i = 0; i < REPLICA_PARAMS; i++) {
-        if (!ocf_good(ocf, i))
-            return code;
-    }
-    if (!ask_started(instance, lines))
+    if (has_typo(ocf) || !ask_started(instance, lines))
         return code;
     if (code == OCF_SUCCESS && ocf_role(ocf) != OCF_ROLE_PROMOTED &&
         is_outdated(ocf, lines) && is_managed(ocf, instance))
@@ -303,6 +312,27 @@ static void demoted_already(const struct ocf *ocf,
     instance_tell(instance, "DEMOTE", ocf_part_ms(ocf, 1, 4), why);
 }
 
+static bool is_hot(const struct ocf *ocf)
+{
+    return strcmp(ocf_text(ocf, REPLICA_MODE), "hot") == 0;
+}
+
+/* Does for a killed supervisor what that does for its daemon (supervise/life.h). One that has ended
+ * by itself cannot be recalled. True: it runs again. */
+static bool revive(const struct ocf *ocf)
+{
+    struct instance started, wanted;
+
+    if (ocf_is_probe(ocf) || ocf_role(ocf) != OCF_ROLE_PROMOTED ||
+        has_typo(ocf) || !is_hot(ocf) || !find_instance(ocf, &wanted) ||
+        !instance_recall(&started, paths_run_dir(), ocf_instance(ocf)) ||
+        strcmp(started.control, wanted.control) != 0 ||
+        strcmp(started.lock, wanted.lock) != 0)
+        return false;
+    ocf_log(ocf, LOG_WARNING, "hotwarm-supervise has died: starting it again");
+    return begin(ocf, &wanted, true) == OCF_SUCCESS;
+}
+
 /* Only a group without a name is refused: a typo elsewhere must not end a
  * replica that serves. A score counts only where Pacemaker knows the instance,
  * and a probe is when it learns of it. */
@@ -315,6 +345,8 @@ static int replica_monitor(struct ocf *ocf)
     if (!ocf_good(ocf, REPLICA_GROUP) && !ocf_is_probe(ocf))
         return ocf_refuse(ocf, REPLICA_GROUP);
     code = look_closely(ocf, ocf_deadline_ms(ocf), &replaced);
+    if (code == OCF_NOT_RUNNING && revive(ocf))
+        code = look_closely(ocf, ocf_deadline_ms(ocf), &replaced);
     if (code == OCF_NOT_RUNNING)
         return ocf_not_running(ocf);
     if (!find_instance(ocf, &instance))
@@ -408,6 +440,42 @@ static int catch_up(const struct ocf *ocf, const struct instance *instance,
     return code;
 }
 
+static size_t count_words(const char *text)
+{
+    size_t count = *text != '\0';
+
+    for (; *text != '\0'; text++)
+        count += *text == ' ';
+    return count;
+}
+
+/* One of two voters may be about to continue alone. */
+static bool lacks_majority(const struct instance *instance)
+{
+    char voters[INSTANCE_WHY_MAX], online[INSTANCE_WHY_MAX];
+
+    return instance_value(instance, "voters", ocf_now_ms() + ASK_MS, voters) &&
+           instance_value(instance, "online", ocf_now_ms() + ASK_MS, online) &&
+           count_words(voters) > 2 &&
+           2 * count_words(online) <= count_words(voters);
+}
+
+/* Pacemaker starts no returning node's replica while this waits, and no database of a hot group. */
+static enum instance_state await_promotion(const struct ocf *ocf,
+                                           const struct instance *instance,
+                                           uint64_t until,
+                                           char why[INSTANCE_WHY_MAX])
+{
+    while (is_hot(ocf) && ocf_now_ms() + ROUND_MS < until) {
+        const enum instance_state state =
+            instance_tell(instance, "PROMOTE", ocf_now_ms() + ROUND_MS, why);
+
+        if (state != INSTANCE_SILENT || lacks_majority(instance))
+            return state;
+    }
+    return instance_tell(instance, "PROMOTE", until, why);
+}
+
 /* The daemon knows at once what cannot become promoted and says so. */
 static int replica_promote(struct ocf *ocf)
 {
@@ -427,7 +495,7 @@ static int replica_promote(struct ocf *ocf)
     code = catch_up(ocf, &instance, until);
     if (code != OCF_SUCCESS)
         return code;
-    switch (instance_tell(&instance, "PROMOTE", until, why)) {
+    switch (await_promotion(ocf, &instance, until, why)) {
     case INSTANCE_RUNNING:
         return with_score(ocf, &instance);
     case INSTANCE_STOPPED:

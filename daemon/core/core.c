@@ -73,6 +73,14 @@ int core_open(struct core **out, const struct core_options *options,
     return 0;
 }
 
+void core_resume(struct core *core)
+{
+    if (core_is_silent(core))
+        return;
+    gate_resume(core);
+    score_resume(core);
+}
+
 /* The run is over: every client that waits for a write is told what is known. */
 static void core_end_writes(struct core *core)
 {
@@ -588,6 +596,11 @@ void core_configuration(const struct core *core, struct config *newest,
     *newest = core->config;
     if (committed != NULL)
         *committed = core->committed;
+}
+
+bool core_is_wanted(const struct core *core)
+{
+    return core->gate.wanted;
 }
 
 void core_online(const struct core *core, struct buf *text)

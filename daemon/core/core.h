@@ -379,6 +379,13 @@ uint64_t core_changed(const struct core *core, const void *name, size_t len);
 void core_configuration(const struct core *core, struct config *newest,
                         struct config *committed);
 
+/* Whether the replica is promoted, or on its way there. */
+bool core_is_wanted(const struct core *core);
+
+/* Before the first step: the last process was wanted when it died. This one goes on as after a loss of
+ * Corosync (gate.h). */
+void core_resume(struct core *core);
+
 /* Adds the numbers of the nodes that CPG lists now, the smallest first, with blanks
  * between them. */
 void core_online(const struct core *core, struct buf *text);

@@ -166,6 +166,11 @@ void gate_suspend(struct core *core)
     core->gate.wanted = core->gate.resumes = promoted;
 }
 
+void gate_resume(struct core *core)
+{
+    core->gate.wanted = core->gate.resumes = true;
+}
+
 static void gate_say_demote(struct core *core)
 {
     struct buf payload = {0};

@@ -46,6 +46,9 @@ void gate_on_installed(struct core *core);
 /* Corosync is lost, and with it the run. */
 void gate_suspend(struct core *core);
 
+/* The last process died while it was promoted. */
+void gate_resume(struct core *core);
+
 /* The run is over, or this replica is. */
 void gate_end(struct core *core, enum outcome outcome, const char *text);
 

@@ -101,6 +101,11 @@ void score_settle(struct core *core, bool silent)
     effects_add(core->effects, EFFECT_SET_SCORE)->score = value;
 }
 
+void score_resume(struct core *core)
+{
+    core->score.offered = true;
+}
+
 uint64_t score_deadline(const struct core *core)
 {
     if (core->score.offered && core->tuning.preference > 0 &&

@@ -41,4 +41,7 @@ enum { SCORE_STANDING = 100 };
 void score_settle(struct core *core, bool silent);
 uint64_t score_deadline(const struct core *core);
 
+/* It stays offered across a restart, because Pacemaker demotes a replica without a score. */
+void score_resume(struct core *core);
+
 #endif

@@ -269,6 +269,15 @@ static void pursue(struct lease *lease, struct lease_name *row, uint64_t now_ms)
     }
 }
 
+void lease_begin(struct lease *lease, uint32_t self, uint64_t now_ms)
+{
+    if (lease->self != self || lease->started_ms == 0)
+        *lease = (struct lease){.self = self, .started_ms = now_ms};
+    for (size_t i = 0; i < LEASE_NAMES; i++)
+        lease->names[i].pending = false;
+    memset(lease->debts, 0, sizeof lease->debts);
+}
+
 void lease_ask(struct lease *lease, uint64_t request, const char *name,
                uint32_t ms, uint64_t now_ms)
 {

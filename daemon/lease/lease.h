@@ -20,12 +20,11 @@
  *
  * INVARIANTS (tests/unit/daemon/lease/test_lease.c)
  *   No node is granted a name while another node's time lasts. That includes restarts: a
- *   voter has forgotten its promises, so it backs nobody for its first LEASE_MAX_MS.
+ *   voter that has forgotten its promises backs nobody for its first LEASE_MAX_MS.
  *   Each request gets one answer.
  *
  * OWNERSHIP
- *   struct lease is the caller's; except for the fields that the caller sets, it begins
- *   zeroed. It has no I/O and no clock.
+ *   struct lease is the caller's. It has no I/O and no clock. Its layout is part of daemon/kept.h.
  *
  * NOT HERE
  *   The command, and the transport: lease_service.h.
@@ -77,8 +76,7 @@ struct lease_name {
 };
 
 struct lease {
-    /* Set by the caller. */
-    struct lease_calls calls;
+    struct lease_calls calls; /* set by the caller, after lease_begin */
     uint32_t self;
     uint64_t started_ms;
 
@@ -90,6 +88,9 @@ struct lease {
         uint64_t due_ms;
     } debts[LEASE_DEBTS];
 };
+
+/* `lease` is zeroed, or as the last process on this node has left it, whose promises then hold. */
+void lease_begin(struct lease *lease, uint32_t self, uint64_t now_ms);
 
 /* `ms`: at most LEASE_MAX_MS. The answer comes within that time. An earlier request for the
  * same name is refused. */

@@ -56,7 +56,7 @@ static bool on_present(void *context, uint32_t node)
 static void settle(void *context)
 {
     struct lease_service *service = context;
-    uint64_t due_ms = lease_settle(&service->lease, monotonic_ms());
+    uint64_t due_ms = lease_settle(service->lease, monotonic_ms());
 
     clock_timer_set(&service->timer,
                     due_ms == UINT64_MAX ? due_ms : due_ms * 1000000);
@@ -68,7 +68,7 @@ static bool on_message(void *context, struct core_member sender,
 {
     struct lease_service *service = context;
 
-    if (!lease_hear(&service->lease, sender.node, bytes, len, monotonic_ms()))
+    if (!lease_hear(service->lease, sender.node, bytes, len, monotonic_ms()))
         return false;
     settle(service);
     return true;
@@ -94,10 +94,10 @@ static void on_command(void *context, uint64_t request,
     }
     memcpy(name, argv[2].data, argv[2].len);
     if (ms == 0) {
-        lease_release(&service->lease, name, monotonic_ms());
+        lease_release(service->lease, name, monotonic_ms());
         on_answer(service, request, (struct lease_answer){.granted = false});
     } else {
-        lease_ask(&service->lease, request, name, (uint32_t)ms, monotonic_ms());
+        lease_ask(service->lease, request, name, (uint32_t)ms, monotonic_ms());
     }
     settle(service);
 }
@@ -112,20 +112,20 @@ static void list_silent(void *context, struct buf *text)
     for (unsigned i = 0; i < committed.count; i++) {
         uint32_t node = committed.voters[i].node;
 
-        if (lease_is_silent(&service->lease, node, monotonic_ms()))
+        if (lease_is_silent(service->lease, node, monotonic_ms()))
             buf_printf(text, "%s%" PRIu32, text->len > len ? " " : "", node);
     }
 }
 
-void lease_service_open(struct lease_service *service,
+void lease_service_open(struct lease_service *service, struct lease *lease,
                         struct frontend *frontend, struct ring *ring)
 {
     service->frontend = frontend;
     service->ring = ring;
-    service->lease.calls = (struct lease_calls){on_send, on_answer, on_voters,
-                                                on_present, service};
-    service->lease.self = ring->node;
-    service->lease.started_ms = monotonic_ms();
+    service->lease = lease;
+    lease_begin(lease, ring->node, monotonic_ms());
+    lease->calls = (struct lease_calls){on_send, on_answer, on_voters,
+                                        on_present, service};
     service->timer = (struct clock_timer){.fire = settle, .context = service};
     frontend->lease = on_command;
     frontend->list_silent = list_silent;

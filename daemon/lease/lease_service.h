@@ -24,12 +24,12 @@
 struct lease_service {
     struct frontend *frontend;
     struct ring *ring;
-    struct lease lease;
+    struct lease *lease;
     struct clock_timer timer;
 };
 
-/* `frontend` and `ring` must be open. Registers with both. */
-void lease_service_open(struct lease_service *service,
+/* `frontend` and `ring` must be open. Registers with both. `lease` is as for lease_begin. */
+void lease_service_open(struct lease_service *service, struct lease *lease,
                         struct frontend *frontend, struct ring *ring);
 void lease_service_close(struct lease_service *service);
 
