@@ -6,6 +6,7 @@
 #include <net/ethernet.h>
 #include <netpacket/packet.h>
 #include <poll.h>
+#include <sys/param.h>
 #include <sys/random.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -13,8 +14,8 @@
 #include "lib/ocf.h"
 
 enum {
-    SLOTS = 6, /* at four renewals in a lease, five are in use */
-    LONGEST_WAIT_MS = 250,
+    SLOTS = 6,              /* at four renewals in a lease, five are in use */
+    LONGEST_WAIT_MS = 1250, /* a quarter of the longest failover_timeout */
     LOOPBACK_INDEX = 1,
     /* Both packets are an ARP message without an operation. Its sender's hardware address is the
      * sum of the token and the element's key. */
@@ -105,12 +106,13 @@ static void send_packets(const struct guard_ring *ring, enum element element)
            (const struct sockaddr *)&to, sizeof to);
 }
 
-/* A busy kernel leaves the ARP packet to ksoftirqd. */
+/* A busy kernel leaves the ARP packet to ksoftirqd. A large nftables transaction makes it busy, and
+ * would also hold up the transaction that replaces the packet. */
 static bool add(const struct guard_ring *ring, enum element element)
 {
-    uint64_t wait_ms = ring->ms / 16;
-    uint64_t until_ms =
-        ocf_now_ms() + (wait_ms < LONGEST_WAIT_MS ? wait_ms : LONGEST_WAIT_MS);
+    const uint64_t until_ms =
+        MAX(ring->armed_ms + MIN(ring->ms / 4, LONGEST_WAIT_MS),
+            ocf_now_ms() + MIN(ring->ms / 16, LONGEST_WAIT_MS));
 
     send_packets(ring, element);
     for (unsigned family = 0; family < NETFILTER_FAMILIES; family++) {
@@ -134,8 +136,9 @@ bool guard_ring_advance(struct guard_ring *ring)
     return true;
 }
 
-bool guard_ring_arm(const struct guard_ring *ring)
+bool guard_ring_arm(struct guard_ring *ring)
 {
+    ring->armed_ms = ocf_now_ms();
     return add(ring, TIMER);
 }
 

@@ -35,7 +35,7 @@ struct guard_ring {
     const char *table;
     bool has_sockets;
     int sockets[NETFILTER_FAMILIES];
-    uint64_t token, ms;
+    uint64_t token, ms, armed_ms;
     uint32_t slot;
 };
 
@@ -56,8 +56,8 @@ void guard_ring_revoke(const struct guard_ring *ring,
 /* Moves to the next slot. False if that is not empty. */
 bool guard_ring_advance(struct guard_ring *ring);
 
-/* Each waits for at most a sixteenth of the lease. */
-bool guard_ring_arm(const struct guard_ring *ring);
+/* They wait until the next renewal is due, and each for at least a sixteenth of the lease. */
+bool guard_ring_arm(struct guard_ring *ring);
 bool guard_ring_grant(const struct guard_ring *ring);
 
 void guard_ring_end(struct guard_ring *ring);
