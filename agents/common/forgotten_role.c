@@ -11,7 +11,13 @@
 #include "agents/common/paths.h"
 #include "agents/common/program.h"
 
-enum { WAIT_MS = 10000, PAUSE_MS = 50, XPATH_BYTES = 2048, NAME_BYTES = 256 };
+enum {
+    WAIT_MS = 10000,
+    ANSWER_MS = 2000,
+    PAUSE_MS = 50,
+    XPATH_BYTES = 2048,
+    NAME_BYTES = 256
+};
 
 /* Of an lrm_resource: no operation since the last start shows it as promoted. */
 #define NOT_PROMOTED                                                           \
@@ -129,12 +135,28 @@ static bool offers_score(const struct instance *replica, uint64_t until_ms)
            atoi(score) > 0;
 }
 
-bool forgotten_role_restore_score(const struct ocf *ocf, const char *group)
+/* `missing`: an XPath. A supervisor that hangs must not hold up Pacemaker for long. */
+static bool restore(const struct ocf *ocf, const struct instance *instance,
+                    const char *missing)
 {
     const uint64_t until_ms = wait_end_ms(ocf);
+    bool lost = false;
+
+    while (offers_score(instance, ocf_now_ms() + ANSWER_MS) &&
+           cib_find(missing, until_ms) == CIB_FOUND &&
+           ocf_now_ms() < until_ms) {
+        if (!lost)
+            instance_refresh(instance, until_ms);
+        lost = true;
+        poll(NULL, 0, PAUSE_MS);
+    }
+    return lost;
+}
+
+bool forgotten_role_restore_score(const struct ocf *ocf, const char *group)
+{
     char xpath[XPATH_BYTES];
     struct instance replica;
-    bool lost = false;
 
     if (own_node() == NULL)
         return false;
@@ -143,14 +165,22 @@ bool forgotten_role_restore_score(const struct ocf *ocf, const char *group)
              "//node_state[@uname='%1$s'][" REPLICA "][not(.//nvpair"
              "[substring-after(@name, 'master-')=" REPLICA "/@id])]",
              own_node(), group);
-    while (cib_find(xpath, until_ms) == CIB_FOUND &&
-           offers_score(&replica, until_ms)) {
-        if (!lost)
-            instance_refresh(&replica, until_ms);
-        lost = true;
-        poll(NULL, 0, PAUSE_MS);
-    }
-    return lost;
+    return restore(ocf, &replica, xpath);
+}
+
+bool forgotten_role_restore_own_score(const struct ocf *ocf)
+{
+    char xpath[XPATH_BYTES], dir[PROGRAM_PATH_MAX];
+    struct instance program = {.control = ""};
+
+    if (own_node() == NULL)
+        return false;
+    program_dir(ocf, dir);
+    snprintf(program.supervisor, sizeof program.supervisor, "%s/socket", dir);
+    snprintf(xpath, sizeof xpath,
+             "//node_state[@uname='%s'][not(.//nvpair[@name='master-%s'])]",
+             own_node(), ocf_instance(ocf));
+    return restore(ocf, &program, xpath);
 }
 
 /* --- without a replica group --- */

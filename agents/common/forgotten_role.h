@@ -34,6 +34,9 @@ bool forgotten_role_await_replica(const struct ocf *ocf, const char *group);
  * `group` was missing, and this has waited for it to be written again, which aborts the transition. */
 bool forgotten_role_restore_score(const struct ocf *ocf, const char *group);
 
+/* The same for the score of this resource's program.h. */
+bool forgotten_role_restore_own_score(const struct ocf *ocf);
+
 /* For an agent without a replica group, at each start and reload-agent: tells the other nodes
  * whether the start that Pacemaker records hides a promotion. */
 void forgotten_role_note(const struct ocf *ocf, bool promoted);

@@ -528,7 +528,11 @@ static int replica_demote(struct ocf *ocf)
         return OCF_SUCCESS;
     switch (instance_tell(&instance, "DEMOTE", ocf_part_ms(ocf, 1, 2), why)) {
     case INSTANCE_RUNNING:
-        return with_score(ocf, &instance);
+        with_score(ocf, &instance);
+        /* Pacemaker may have demoted it because it has lost the score. */
+        instance_ask_supervisor(&instance, "refresh\n", ocf_now_ms() + ASK_MS,
+                                why, sizeof why);
+        return OCF_SUCCESS;
     case INSTANCE_STOPPED:
         if (!instance_locked(&instance))
             return OCF_SUCCESS;
@@ -547,10 +551,15 @@ static int replica_demote(struct ocf *ocf)
 
 /* --- the rest --- */
 
-/* Nothing leans on it; it is here because notify may be switched on. */
+/* With notify=true, a lost score costs no demotion. */
 static int replica_notify(struct ocf *ocf)
 {
-    (void)ocf;
+    const char *type = getenv("OCF_RESKEY_CRM_meta_notify_type");
+    const char *operation = getenv("OCF_RESKEY_CRM_meta_notify_operation");
+
+    if (type != NULL && strcmp(type, "pre") == 0 && operation != NULL &&
+        strcmp(operation, "demote") == 0 && ocf_good(ocf, REPLICA_GROUP))
+        forgotten_role_restore_score(ocf, ocf_text(ocf, REPLICA_GROUP));
     return OCF_SUCCESS;
 }
 

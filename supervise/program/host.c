@@ -441,6 +441,9 @@ static void host_on_role(struct host *host, const char *role, struct buf *text)
         return;
     }
     score_end_claim(&host->score);
+    /* Pacemaker may have demoted it because it has lost the score. */
+    if (host->enter.promoted && !promoted && host->settings.options->promotable)
+        cluster_refresh(host->cluster);
     host->enter.told = true;
     host->enter.promoted = promoted;
     snprintf(host->enter.token, sizeof(host->enter.token), "%s", token);
