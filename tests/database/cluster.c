@@ -238,7 +238,8 @@ static enum failover_result act_on(enum job job, struct failover *failover)
         again = current->forgotten || residents_has_role(current);
         current->forgotten = false;
         result = failover_confirm(failover, again);
-        return result == FAILOVER_WAITS && failover->out.contested
+        return (result == FAILOVER_WAITS && failover->out.contested) ||
+                       (result == FAILOVER_UNKNOWN && !again)
                    ? FAILOVER_FAILED
                    : result;
     case JOB_STEP:
@@ -422,6 +423,15 @@ static void choose(struct machine *node)
     }
 }
 
+void cluster_choose_again(struct machine *node)
+{
+    node->server->side = 0;
+    node->paused = 0;
+    node->promoted = false;
+    node->job = node->ended = JOB_NONE;
+    choose(node);
+}
+
 /* A forgotten primary is demoted within its notification. */
 static bool is_notified(void)
 {
@@ -449,8 +459,7 @@ static bool react(struct machine *node)
     if (ended == JOB_DEMOTE)
         node->promoted = node->forgotten = false;
     if (ended == JOB_STEP || ended == JOB_NOTIFY || ended == JOB_RELEASE ||
-        ended == JOB_NONE ||
-        !(failed || (ended == JOB_PROMOTE && node->result == FAILOVER_UNKNOWN)))
+        ended == JOB_NONE || !failed)
         return false;
     node->failed++;
     begin(node, JOB_STOP);

@@ -112,4 +112,7 @@ bool cluster_becomes_well(void);
 /* Until a client is told of another write. */
 bool cluster_serves(void);
 
+/* A primary returns from a pause, and Pacemaker begins to promote it. */
+void cluster_choose_again(struct machine *node);
+
 #endif

@@ -6,6 +6,7 @@
  * primary for good. Every third run has failover=fast, with takeovers and false alarms instead.
  * It fails when a law of servers.c is broken, or when not all is well some
  * time after each of these. */
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -122,13 +123,23 @@ static bool is_chosen(void)
     return cluster.chosen != NULL;
 }
 
-/* A successor that is busy at Pacemaker's promotion keeps its term. */
+static bool has_promoted(void)
+{
+    return cluster_promoted() != NULL && cluster_promoted()->job != JOB_PROMOTE;
+}
+
+/* A successor keeps its term if it is busy at Pacemaker's promotion, or the replica group is away. */
 static bool confirm_successor(void)
 {
     struct database_server *server =
         &servers[servers_find(cluster.record.primary)];
 
     server->refuses = cluster_await(is_chosen) && model_chance(2) == 0;
+    if (!server->refuses && servers_count == 3) {
+        cluster.group_is_away = true;
+        cluster_await(has_promoted);
+        cluster.group_is_away = false;
+    }
     const bool confirmed = cluster_await(is_confirmed);
 
     while (cluster.nodes[server - servers].job == JOB_PROMOTE &&
@@ -138,6 +149,14 @@ static bool confirm_successor(void)
     }
     server->refuses = false;
     return confirmed && !cluster.record.ending;
+}
+
+/* Pacemaker has decided to promote the old primary, and acts only now. */
+static bool outlasts_old_choice(struct machine *old)
+{
+    cluster_choose_again(old);
+    cluster_await(has_promoted);
+    return is_ahead() && cluster_serves();
 }
 
 /* The primary is cut off, and a standby serves while Pacemaker waits for the fence device. */
@@ -153,9 +172,12 @@ static const char *go_ahead(void)
     cluster.fencing = true;
     cluster_cut_off(old, true);
     old->server->wired = false;
+    old->paused = servers_count == 4 ? UINT_MAX : old->paused;
     if (!cluster_await(is_ahead) || !cluster_serves())
         return "no standby goes ahead";
     cluster_steps(STEPS / 4);
+    if (servers_count == 4 && !outlasts_old_choice(old))
+        return "a successor is closed for a node that cannot serve";
     cluster_cut_power(old);
     cluster.fencing = false;
     for (unsigned i = 0; i < servers_count; i++)

@@ -14,11 +14,13 @@
 #include "agents/database/node/pooler.h"
 #include "agents/database/node/role.h"
 #include "agents/database/rules/node_list.h"
+#include "agents/database/support/incident.h"
 
 enum {
     PAUSE_MS = 50,
     SUCCESSOR_MS = 600,
     VIEW_MS = 1000,
+    LOOK_MS = 2000,
     CAUGHT_UP_MS = 100,
     ROUND_MS = 1500,    /* a driver needs a second to find its replay blocked */
     CATCH_UP_MS = 30000 /* no monitor renews the node's health meanwhile */
@@ -62,19 +64,25 @@ bool demotion_spares_primary(void)
 static bool is_worth_keeping(const struct ocf *ocf,
                              struct program_seen *program)
 {
-    program_look_briefly(ocf, program);
-    return program->state == PROGRAM_RUNS && ocf_good(ocf, DATABASE_GROUP);
+    program_look_until(ocf, ocf_now_ms() + LOOK_MS, program);
+    return !program_has_ended(program) && ocf_good(ocf, DATABASE_GROUP);
 }
 
 void demotion_avert_stop(const struct ocf *ocf, const char *self)
 {
+    const bool demoted =
+        node_list_has(getenv("OCF_RESKEY_CRM_meta_notify_demote_uname"), self);
     struct program_seen program;
 
-    if (is_stopping(self) && is_worth_keeping(ocf, &program) &&
-        forgotten_role_restore_score(ocf, ocf_text(ocf, DATABASE_GROUP)))
+    if ((!demoted && !is_stopping(self)) || !is_worth_keeping(ocf, &program))
+        return;
+    if ((is_stopping(self) &&
+         forgotten_role_restore_score(ocf, ocf_text(ocf, DATABASE_GROUP))) ||
+        (program.promoted && forgotten_role_restore_own_score(ocf)))
         ocf_log(ocf, LOG_NOTICE,
-                "Pacemaker had lost the replica's promotion score, and was "
-                "about to stop the server");
+                "Pacemaker had lost a promotion score, and was about to %s the "
+                "server",
+                is_stopping(self) ? "stop" : "demote");
 }
 
 void demotion_avert_restart(const struct ocf *ocf, const char *self)
@@ -151,6 +159,26 @@ void demotion_prepare(struct ocf *ocf, const char *self)
         leaving_note(ocf, is_stopping(primary) ? primary : NULL);
     }
     fast_await_assessment(ocf);
+}
+
+void demotion_explain(const struct ocf *ocf, const struct program_seen *program,
+                      bool stops)
+{
+    const char *self = getenv("OCF_RESKEY_CRM_meta_on_node");
+    char node[NODES_NAME_BYTES], why[EVENT_TEXT_BYTES];
+
+    demotion_find_successor(node);
+    if (program_has_ended(program))
+        snprintf(why, sizeof why, "its server has ended");
+    else if (self == NULL)
+        snprintf(why, sizeof why, "the agent was called by hand");
+    else
+        snprintf(why, sizeof why, "Pacemaker %s it, and promotes %s",
+                 is_starting(self)            ? "restarts"
+                 : stops || is_stopping(self) ? "stops"
+                                              : "demotes",
+                 *node != '\0' ? node : "no node");
+    incident_note_closing(ocf, why);
 }
 
 /* The rest of the demotion restarts the server. Where nodes share processors or a disk, as virtual

@@ -16,8 +16,8 @@ void demotion_find_successor(char node[NODES_NAME_BYTES]);
 /* Whether this transition neither demotes nor promotes a node. */
 bool demotion_spares_primary(void);
 
-/* In the notification before a demotion or a stop. Aborts a transition that stops this node only
- * because Pacemaker has lost the score of its replica (forgotten_role.h). */
+/* In the notification before a demotion or a stop. Aborts a transition that does either to this node only
+ * because Pacemaker has lost its score, or that of its replica (forgotten_role.h). */
 void demotion_avert_stop(const struct ocf *ocf, const char *self);
 
 /* In the notification before a demotion, or before a stop that spares the primary. Pacemaker plans
@@ -29,6 +29,10 @@ void demotion_avert_restart(const struct ocf *ocf, const char *self);
  * clients would otherwise wait. That ends when the primary's node is lost. It also notes whether
  * the primary is about to stop (leaving.h). */
 void demotion_prepare(struct ocf *ocf, const char *self);
+
+/* At the beginning of a demotion or a stop: if the server was serving, notes why that ends (incident.h). */
+void demotion_explain(const struct ocf *ocf, const struct program_seen *program,
+                      bool stops);
 
 /* `runs`: the server's process exists. `limit_ms`: how long to wait for a busy server.
  * FAILOVER_BUSY: it may still take writes. */

@@ -25,6 +25,7 @@
 #include "agents/database/rules/node_list.h"
 #include "agents/database/rules/precondition.h"
 #include "agents/database/site/link.h"
+#include "agents/database/support/incident.h"
 #include "agents/database/support/startup.h"
 
 enum {
@@ -303,6 +304,7 @@ int lifecycle_stop(struct ocf *ocf)
 
     forget_lag(ocf);
     program_look_briefly(ocf, &program);
+    demotion_explain(ocf, &program, true);
     contact_begin(&action, ocf);
     action.database.purpose = DATABASE_TO_STOP;
     action.database.deadline_ms = budget_action_ms(ocf, BUDGET_STOP);
@@ -412,6 +414,8 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
     if (code != OCF_ERR_GENERIC && code != OCF_FAILED_PROMOTED &&
         result != FAILOVER_BUSY)
         describe(&action, &program, lags);
+    if (code == OCF_DEGRADED_PROMOTED && action.failover.resigns_term != 0)
+        incident_keep_reason(ocf);
     contact_tend(&action);
     action_end(&action);
     return code;
@@ -422,6 +426,8 @@ int lifecycle_monitor(struct ocf *ocf)
     struct tally_lags lags = {.count = 0};
     int code = check_server(ocf, &lags);
 
+    if (code == OCF_FAILED_PROMOTED || code == OCF_ERR_GENERIC)
+        incident_keep_reason(ocf);
     if (!ocf_is_probe(ocf))
         tally_write_lags(paths_run_dir(), ocf_instance(ocf), &lags);
     return code;
@@ -463,7 +469,7 @@ static enum failover_result confirm(struct action *action, bool again)
 static int take_role(struct action *action, bool again)
 {
     struct ocf *ocf = action->ocf;
-    enum failover_result result = confirm(action, again || role_is_held(ocf));
+    enum failover_result result = confirm(action, again);
 
     /* After a success, Pacemaker would start the address here. */
     if (result == FAILOVER_WAITS && action->failover.out.contested) {
@@ -500,7 +506,9 @@ int lifecycle_promote(struct ocf *ocf)
     if (action_is_pacemakers() || !has_other_primary(&action))
         code = program_set_role(ocf, true, "");
     if (code == OCF_SUCCESS)
-        code = take_role(&action, again);
+        code = take_role(&action, again || role_is_held(ocf));
+    if (code != OCF_SUCCESS)
+        incident_keep_reason(ocf);
     action_end(&action);
     return code;
 }
@@ -514,6 +522,7 @@ int lifecycle_demote(struct ocf *ocf)
 
     forget_lag(ocf);
     program_look(ocf, &program);
+    demotion_explain(ocf, &program, false);
     if (program.state == PROGRAM_STOPPED)
         return program.answered ? OCF_SUCCESS : halt_unmanaged(ocf);
     contact_begin(&action, ocf);
@@ -552,7 +561,9 @@ static void prepare_promotion(struct action *action)
     enum failover_result result;
 
     demotion_find_successor(node);
-    if (strcmp(node, action->self) != 0)
+    if (strcmp(node, action->self) != 0 &&
+        !(role_is_held(action->ocf) &&
+          failover_is_choice_outdated(&action->failover, node)))
         role_tell(action->ocf, ROLE_LOST);
     result = failover_prepare(&action->failover, node);
     if (action->failover.out.state != HEALTH_UNKNOWN)

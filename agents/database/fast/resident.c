@@ -23,6 +23,7 @@
 #include "agents/database/fast/resident_core.h"
 #include "agents/database/flow/record_store.h"
 #include "agents/database/report/pulse.h"
+#include "agents/database/support/incident.h"
 #include "agents/database/support/process.h"
 #include "agents/database/support/run_dir.h"
 #include "lib/buf.h"
@@ -42,6 +43,9 @@ struct resident {
     struct ctl *events, *control, *request;
     struct guard guard;
     uint64_t wake_ms, reconnect_ms;
+    /* Since the last grant that came in time: the wait for nftables, and whether a request has failed. */
+    uint64_t filter_ms;
+    bool refused;
     pid_t step;
     bool explained;
 };
@@ -123,22 +127,38 @@ static void explain_transactions(struct resident *resident)
             resident->guard.why_no_ring);
 }
 
+static void explain_lapse(const struct resident *resident)
+{
+    incident_note(resident->ocf, EVENT_CLOSED,
+                  "the lease has lapsed: clients wait until it is renewed (%s)",
+                  resident->filter_ms > resident->core.order.lease_ms / 2
+                      ? "nftables was busy"
+                  : resident->refused
+                      ? "no majority of the voters has granted it"
+                      : "this node or its voters were too slow");
+}
+
 static void perform(struct resident *resident, struct resident_effect effect,
                     const char *scope, struct resident_event *answer)
 {
     struct guard *guard = &resident->guard;
+    const uint64_t began_ms = ocf_now_ms();
 
     switch (effect.kind) {
     case RESIDENT_ARM_FILTER:
         answer->armed = guard_arm(guard, effect.value);
+        resident->filter_ms += ocf_now_ms() - began_ms;
         break;
     case RESIDENT_ASK_LEASE:
         answer->kind = RESIDENT_ON_GRANT;
         answer->grant =
             step_ask_lease(resident->ocf, &resident->control, effect.value);
+        resident->refused |= !answer->grant.held;
         break;
     case RESIDENT_OPEN_FILTER:
         guard_open(guard, scope);
+        resident->filter_ms = ocf_now_ms() - began_ms;
+        resident->refused = false;
         explain_transactions(resident);
         break;
     case RESIDENT_END_RENEWAL:
@@ -188,8 +208,7 @@ static void perform(struct resident *resident, struct resident_effect effect,
         watch_server(resident, (pid_t)effect.value);
         break;
     case RESIDENT_LOG_LAPSE:
-        ocf_log(resident->ocf, LOG_WARNING,
-                "the lease has lapsed: clients wait until it is renewed");
+        explain_lapse(resident);
         break;
     case RESIDENT_EXIT:
         process_forget(resident->ocf, PROCESS_LEASE);

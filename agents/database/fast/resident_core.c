@@ -391,6 +391,13 @@ static void end_job(const struct turn *turn, struct resident_job *job)
     job->phase = RESIDENT_WAITS;
 }
 
+/* A standby's simulation is about the loss of the primary, and may be minutes old. */
+static bool is_unwanted(const struct resident_core *core)
+{
+    return core->simulation.forbids && core->simulation.term != 0 &&
+           core->simulation.term == core->order.term;
+}
+
 static void start_step(const struct turn *turn)
 {
     struct resident_core *core = turn->core;
@@ -405,7 +412,7 @@ static void start_step(const struct turn *turn)
         (filter->enforced && core->state != RESIDENT_SERVING ? STEP_CLOSED
                                                              : 0U) |
         (core->simulation.managed ? STEP_MANAGED : 0U) |
-        (core->simulation.promotes ? 0U : STEP_UNWANTED) |
+        (is_unwanted(core) ? STEP_UNWANTED : 0U) |
         (core->simulation.rank < 0 ? STEP_UNRANKED : 0U);
     core->last_step.covered = is_in(core->state, LEASED);
     core->last_step.ending = false;
@@ -553,12 +560,13 @@ static void on_assessment(const struct turn *turn)
     const struct simulation *last = &core->simulation;
     const struct simulation *next = turn->event->simulation;
 
-    if (next->managed != last->managed || next->promotes != last->promotes ||
-        (next->rank < 0) != (last->rank < 0))
+    if (next->managed != last->managed || (next->rank < 0) != (last->rank < 0))
         want_step(turn);
     if (last->rank < 0)
         core->lease.due_ms = 0;
     core->simulation = *next;
+    if (is_unwanted(core))
+        want_step(turn);
     /* A change of a promotion score is no change of the configuration. */
     if (core->state == RESIDENT_WATCHING && next->rank < 0)
         core->assessment.pause_ms =
@@ -603,6 +611,7 @@ static void on_cib(const struct turn *turn)
 {
     struct resident_job *job = &turn->core->assessment;
 
+    turn->core->simulation.forbids = false;
     job->pause_ms = SETTLED_MS;
     job->due_ms = earlier(job->due_ms, turn->now_ms);
 }
@@ -619,7 +628,7 @@ struct resident_core resident_core_new(uint64_t lease_ms)
     return (struct resident_core){
         .state = RESIDENT_STARTING,
         .order = {.lease_ms = lease_ms},
-        .simulation = {.promotes = true, .rank = -1},
+        .simulation = {.rank = -1},
         .step = {.due_ms = UINT64_MAX, .pause_ms = AGAIN_MS},
         .assessment = {.pause_ms = SETTLED_MS}};
 }

@@ -10,7 +10,7 @@
 #include "agents/database/fast/shared_command.h"
 #include "agents/database/fast/xml.h"
 
-enum { SCORE_INFINITY = 1000000, WHY_BYTES = 200 };
+enum { SCORE_INFINITY = 1000000, SCORE_MISSING = -1, WHY_BYTES = 200 };
 
 /* The state before the transition, and after it. */
 #define BEFORE "/*/cluster_status"
@@ -21,6 +21,7 @@ struct reading {
     const char *resource, *self;
     struct simulation result;
     const char *chosen;
+    bool stays; /* this node's instance runs after the transition */
     size_t count;
     struct candidate {
         const char *node;
@@ -58,6 +59,14 @@ static void read_promoted(const xmlNode *node, void *context)
         reading->chosen = xml_attribute(node, "name");
 }
 
+static void read_running(const xmlNode *node, void *context)
+{
+    struct reading *reading = context;
+
+    reading->stays |= is_ours(reading, node->parent) &&
+                      strcmp(xml_attribute(node, "name"), reading->self) == 0;
+}
+
 static void read_score(const xmlNode *element, void *context)
 {
     struct reading *reading = context;
@@ -71,17 +80,33 @@ static void read_score(const xmlNode *element, void *context)
             (struct candidate){xml_attribute(element, "node"), score};
 }
 
-static int rank_of(const struct reading *reading)
+static const struct candidate *find_own(const struct reading *reading)
 {
     const struct candidate *own = NULL;
-    int rank = 1;
 
-    if (strcmp(reading->chosen, reading->self) == 0)
-        return 0;
     for (size_t i = 0; i < reading->count; i++) {
         if (strcmp(reading->candidates[i].node, reading->self) == 0)
             own = &reading->candidates[i];
     }
+    return own;
+}
+
+/* promoted-max=0 leaves the scores as they are. */
+static bool is_forbidden(const struct reading *reading, bool idle)
+{
+    const struct candidate *own = find_own(reading);
+
+    return !reading->result.promotes && reading->stays && own != NULL &&
+           own->score != SCORE_MISSING && (own->score < 0 || idle);
+}
+
+static int rank_of(const struct reading *reading)
+{
+    const struct candidate *own = find_own(reading);
+    int rank = 1;
+
+    if (strcmp(reading->chosen, reading->self) == 0)
+        return 0;
     if (own == NULL || own->score < 0 || reading->chosen[0] == '\0')
         return -1;
     for (size_t i = 0; i < reading->count; i++) {
@@ -106,9 +131,12 @@ struct simulation simulation_read(int fd, const char *resource,
     xml_find(root, BEFORE "//resource/node", read_instance, &reading);
     xml_find(root, AFTER "//resource[@role='Promoted' or @role='Master']/node",
              read_promoted, &reading);
+    xml_find(root, AFTER "//resource/node", read_running, &reading);
     xml_find(root, "//promotion_score", read_score, &reading);
     result->complete = xml_find(root, AFTER, NULL, NULL) > 0;
     result->promotes = reading.chosen[0] != '\0' || !result->complete;
+    result->forbids =
+        is_forbidden(&reading, xml_find(root, "/*/actions/*", NULL, NULL) == 0);
     result->rank = result->managed ? rank_of(&reading) : -1;
     xml_free(root);
     return *result;

@@ -9,12 +9,18 @@
 #define HOTWARM_AGENTS_DATABASE_FAST_SIMULATION_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 struct simulation {
     bool managed;    /* the instance on this node */
     bool maintained; /* Pacemaker runs, and has said that it is not */
     bool promotes;   /* any instance */
     bool complete;   /* the output has the state after the transition */
+    /* It promotes none, and leaves this one running, because it is configured so. A lost score does not
+     * count, nor does a promotion that has to wait. */
+    bool forbids;
+    uint64_t
+        term; /* for the caller: in which this node was the primary when it asked; or 0 */
     /* 0: Pacemaker would promote this node; more: so many come first; -1: it would not. */
     int rank;
 };

@@ -18,6 +18,7 @@
 #include "agents/database/node/turn.h"
 #include "agents/database/report/pulse.h"
 #include "agents/database/rules/state.h"
+#include "agents/database/support/incident.h"
 #include "agents/database/support/run_dir.h"
 #include "lib/lease_limits.h"
 
@@ -362,10 +363,14 @@ static bool work(struct step *step, const struct record *record, bool promoted)
     action_limit_progress(action, PROGRESS_MS);
     if ((step->facts & STEP_UNWANTED) != 0 && step->lease.managed &&
         !promoted && !record->ending &&
-        strcmp(record_successor(record), action->self) == 0)
+        strcmp(record_successor(record), action->self) == 0) {
+        incident_note_closing(
+            action->ocf,
+            "Pacemaker's configuration allows no node to be promoted");
         result = failover_demote(failover, false);
-    else
+    } else {
         result = failover_step(failover, promoted, &step->lease);
+    }
     if (promoted && step->took_lease)
         action_note_reopening(action, 0);
     if ((!step->lease.managed || result == FAILOVER_DONE) &&
@@ -417,6 +422,7 @@ static void run_with_turn(struct step *step, struct record *record)
         step->order.order =
             role_tell(action->ocf, ROLE_LOST) ? FAILOVER_IDLE : FAILOVER_BARRED;
         step->order.final = true;
+        incident_note_closing(action->ocf, "its server has ended");
         if (!is_reported(step, record))
             report_crash(action);
     } else if (program.state != PROGRAM_RUNS) {
@@ -512,8 +518,11 @@ int step_assess(struct ocf *ocf)
                                                                 : "",
                        &simulation) &&
         (!record_is_primary(&record, action.self) || !simulation.complete ||
-         simulation.managed || simulation.maintained))
+         simulation.managed || simulation.maintained)) {
+        simulation.term =
+            record_is_primary(&record, action.self) ? record.term : 0;
         say(&simulation, sizeof simulation);
+    }
     action_end(&action);
     return OCF_SUCCESS;
 }

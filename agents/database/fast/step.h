@@ -29,7 +29,7 @@ enum step_fact {
     STEP_GUARDED = 4,
     STEP_VACANT = 8,
     STEP_LAPSED = 16,   /* the lease has ended, though this node wanted it */
-    STEP_UNWANTED = 32, /* Pacemaker would promote no node */
+    STEP_UNWANTED = 32, /* a simulation of this term `forbids` a promotion */
     /* It would not promote this one, if the primary's were lost. A resident process from
      * before an upgrade never says so. */
     STEP_UNRANKED = 64,

@@ -21,7 +21,7 @@
  *   Only a node that can serve gets the lease. If the successor still cannot open when its own
  *   lease ends, the primary or a standby that can takes its place in the record.
  *
- *   Pacemaker's choice of another node ends that at any point, as an ordinary move. In a planned
+ *   Pacemaker's choice of another standby ends that at any point, as an ordinary move. In a planned
  *   move, the primary names its successor (failover_hand_over), which then needs no lease.
  *
  *   An action that is killed leaves a record and a server from which the next one continues.
@@ -160,7 +160,8 @@ struct failover {
     /* Before the first promotion: updates `expected` and `unreported`. May be NULL. */
     void (*count_nodes)(void *context, const struct record *record,
                         struct decision_policy *policy);
-    /* Before the server is isolated, which may let another node open. May be NULL. */
+    /* Before the server is isolated, which may let another node open. If the flow has decided to close a
+     * primary, `out.why` has the reason. May be NULL. */
     void (*note_closing)(void *context);
     /* As copy_cause_keep. May be NULL. */
     void (*note_copy)(void *context, const char *why);
@@ -211,10 +212,14 @@ enum failover_result failover_release(struct failover *failover);
  * serves, these are failover_demote and failover_promote. FAILOVER_DONE of the first one
  * leaves `state` HEALTH_UNKNOWN if there was nothing to do. `again`: this server has been
  * promoted since its start, ahead of Pacemaker or forgotten by it. It then keeps its term, even if
- * it is busy. */
+ * it is busy. After FAILOVER_UNKNOWN, its monitor completes the confirmation. */
 enum failover_result failover_prepare(struct failover *failover,
                                       const char *node);
 enum failover_result failover_confirm(struct failover *failover, bool again);
+
+/* Whether `node` has lost its lease to a successor, or could not take the place of one that serves. Pacemaker's
+ * choice of it is then out of date, and failover_prepare does nothing. */
+bool failover_is_choice_outdated(struct failover *failover, const char *node);
 
 /* Whether another node is online, has reported that it takes writes, and has not begun to close. */
 bool failover_another_serves(struct failover *failover);

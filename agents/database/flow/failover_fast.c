@@ -118,16 +118,63 @@ static int end_succession(struct failover *failover, const char *kept,
     return rc;
 }
 
+/* Whether a successor serves in place of `node`, or has claimed its lease. */
+static bool is_overtaken(struct failover *failover, const struct record *record,
+                         const char *node)
+{
+    const char *successor = record_successor(record);
+    const struct record_node *entry = record_get(record, successor);
+    struct fitness_view view;
+
+    if (entry == NULL || strcmp(successor, node) == 0)
+        return false;
+    if (record->ending)
+        return record_awaits_lease(record) && record_is_primary(record, node);
+    return strcmp(successor, failover->self) == 0 ||
+           (failover_read_view(failover, &view) == 0 &&
+            view.health[entry - record->nodes].state == HEALTH_PRIMARY &&
+            failover->try_port(failover->online_context, successor) ==
+                FAILOVER_PORT_OPEN);
+}
+
+bool failover_is_choice_outdated(struct failover *failover, const char *node)
+{
+    const struct record_node *chosen;
+    struct record record;
+
+    if (failover_read_record(failover, &record) != 0)
+        return false;
+    chosen = record_get(&record, node);
+    return chosen != NULL &&
+           (!chosen->member || chosen->diverged || chosen->copies > 0) &&
+           is_overtaken(failover, &record, node);
+}
+
+static bool may_be_rival(struct failover *failover, const char *node)
+{
+    struct driver_status status;
+
+    return strcmp(node, failover->self) != 0 &&
+           (failover_monitor_server(failover, &status) != 0 || status.writable);
+}
+
 enum failover_result failover_prepare(struct failover *failover,
                                       const char *node)
 {
     struct record record;
 
-    /* A successor that has not opened yet has closed all standbys already. */
-    if (*node != '\0' && end_succession(failover, node, &record) == 0 &&
-        (*record_successor(&record) != '\0' ||
-         (!record.ending && failover_is_contested(failover))))
+    if (failover_is_choice_outdated(failover, node))
         return FAILOVER_DONE;
+    if (*node != '\0' && end_succession(failover, node, &record) == 0) {
+        /* A successor that has not opened yet has closed all standbys already. */
+        if (*record_successor(&record) != '\0' ||
+            (!record.ending && failover_is_contested(failover)))
+            return FAILOVER_DONE;
+    } else if (*node != '\0' && !may_be_rival(failover, node)) {
+        /* That node may serve already, and no position could be reported anyway. */
+        return FAILOVER_UNKNOWN;
+    }
+    failover_explain(failover, "Pacemaker is about to promote %s", node);
     return failover_demote(failover, true);
 }
 
@@ -136,6 +183,12 @@ enum failover_result failover_confirm(struct failover *failover, bool again)
     struct driver_status status;
     struct record record;
 
+    if (failover_read_record(failover, &record) != 0)
+        return FAILOVER_UNKNOWN;
+    /* It gives way, as if it had been promoted just before that happened. */
+    if ((again || !record.ending) &&
+        is_overtaken(failover, &record, failover->self))
+        return failover_monitor_primary(failover);
     if (end_succession(failover, "", &record) != 0)
         return FAILOVER_UNKNOWN;
     failover->mode.confirms = true;

@@ -264,6 +264,39 @@ static enum failover_result keep_serving(struct failover *failover,
     return FAILOVER_WAITS;
 }
 
+static enum failover_result close_server(struct failover *failover,
+                                         const struct record *record)
+{
+    if (strcmp(record->primary, failover->self) != 0)
+        failover_explain(failover, "%s has become the primary",
+                         record->primary);
+    else if (record_awaits_lease(record))
+        failover_explain(failover, "its lease had ended, and %s is taking over",
+                         record_successor(record));
+    else
+        failover_explain(failover, "Pacemaker has chosen another node");
+    return failover_demote(failover, false);
+}
+
+/* Pacemaker may have promoted this successor while the record was out of reach. Returns as a store does. */
+static int read_as_confirmed(struct failover *failover, struct record *record)
+{
+    struct record next;
+    int rc = 0;
+
+    while (rc == 0 || rc == EAGAIN) {
+        if (failover_read_record(failover, record) != 0)
+            return 1;
+        if (record->ending ||
+            failover_successor(failover, record) != FAILOVER_THIS_NODE)
+            return 0;
+        next = *record;
+        next.ahead_term = 0;
+        rc = failover_write_record(failover, STATE_ON_UPDATE, record, &next);
+    }
+    return rc;
+}
+
 /* Its score is withheld from now on, so Pacemaker demotes it. But first a step tries to get the
  * lease back. */
 static enum failover_result give_way(struct failover *failover,
@@ -281,7 +314,7 @@ static enum failover_result give_way(struct failover *failover,
     if (!record->ending && own != NULL && own->member)
         result = failover_monitor_standby(failover);
     else if (status->writable || own == NULL || !own->final)
-        result = failover_demote(failover, false);
+        result = close_server(failover, record);
     if (result != FAILOVER_DONE)
         return result;
     failover->out.state = HEALTH_WAITING;
@@ -315,12 +348,12 @@ enum failover_result failover_monitor_primary(struct failover *failover)
                                     failover_monitor_server(failover, &status));
     if (result != FAILOVER_DONE)
         return result;
-    if (failover_read_record(failover, &record) != 0)
+    if (read_as_confirmed(failover, &record) != 0)
         return FAILOVER_UNKNOWN;
     if (failover_successor(failover, &record) == FAILOVER_ANOTHER_NODE)
         return give_way(failover, &record, &status);
     if (strcmp(record.primary, failover->self) != 0 && status.writable)
-        return failover_demote(failover, false) == FAILOVER_DONE
+        return close_server(failover, &record) == FAILOVER_DONE
                    ? FAILOVER_REPLACED
                    : FAILOVER_FAILED;
     if (record.term == 0 || strcmp(record.primary, failover->self) != 0 ||
@@ -467,6 +500,23 @@ static bool takes_turns(const struct record_node *own,
            (status->takes_turns || status->copies_in_place);
 }
 
+/* Empty and unverified data are as they were when the node joined. */
+static bool has_dropped_writes(const struct driver_status *status)
+{
+    return (status->stopped || status->source[0] == '\0') &&
+           status->truncated && !status->empty && !status->unverified;
+}
+
+/* Until it replicates, such a node reports its loss and joins again and again, which cancels each change
+ * of the members. */
+static bool would_join_in_vain(struct failover *failover, const char *primary,
+                               const struct driver_status *status)
+{
+    return has_dropped_writes(status) &&
+           failover->try_port(failover->online_context, primary) !=
+               FAILOVER_PORT_OPEN;
+}
+
 static enum failover_result join(struct failover *failover,
                                  const struct record *record,
                                  const struct driver_status *status)
@@ -498,7 +548,12 @@ static enum failover_result join(struct failover *failover,
         /* It is isolated, and now has data that can follow. */
         return failover_again(result);
     }
-    if (decision.verdict == VERDICT_GO) {
+    if (decision.verdict == VERDICT_GO &&
+        would_join_in_vain(failover, decision.node, status)) {
+        failover->out.state = HEALTH_STALLED;
+        failover_explain(failover, "no connection to %s", decision.node);
+        result = FAILOVER_WAITS;
+    } else if (decision.verdict == VERDICT_GO) {
         rc = failover_write_record(failover, STATE_ON_JOIN, record,
                                    &decision.next);
         if (rc != 0)
@@ -521,14 +576,12 @@ static enum failover_result join(struct failover *failover,
     return result;
 }
 
-/* The record counts on writes that the server has dropped, or will do so after the change in progress.
- * Empty and unverified data are as they were when the node joined. */
+/* The record counts on writes that the server has dropped, or will do so after the change in progress. */
 static bool has_unreported_loss(const struct record_node *own,
                                 const struct driver_status *status)
 {
-    return (status->stopped || status->source[0] == '\0') &&
-           status->truncated && !status->empty && !status->unverified &&
-           own->member && !own->final && (!own->unconfirmed || own->next);
+    return has_dropped_writes(status) && own->member && !own->final &&
+           (!own->unconfirmed || own->next);
 }
 
 static enum failover_result check_standby(struct failover *failover)
@@ -556,7 +609,7 @@ static enum failover_result check_standby(struct failover *failover)
     if (status.writable ||
         decision_is_surprised(&record, failover->self, &data)) {
         failover->out.reads = FAILOVER_READS_OLD;
-        return failover_demote(failover, false);
+        return close_server(failover, &record);
     }
     const struct record_node *own = record_get(&record, failover->self);
 

@@ -284,6 +284,8 @@ enum failover_result failover_promote(struct failover *failover)
         return FAILOVER_WAITS;
     }
     failover->mode.chosen = true;
+    failover_explain(failover,
+                     "Pacemaker promotes it anew, as its term has ended");
     result = failover_demote(failover, true);
     return result == FAILOVER_DONE ? failover_promote_reported(failover)
                                    : result;

@@ -17,6 +17,7 @@
 #include "agents/database/routing/http_check.h"
 #include "agents/database/rules/precondition.h"
 #include "agents/database/support/copy_cause.h"
+#include "agents/database/support/incident.h"
 #include "agents/database/support/run_dir.h"
 #include "lib/event.h"
 
@@ -140,6 +141,7 @@ static void note_closing(void *context)
     const struct action *action = context;
 
     http_check_resign(action->ocf);
+    incident_note_closing(action->ocf, action->failover.out.why);
 }
 
 static void note_copy(void *context, const char *why)

@@ -14,6 +14,7 @@
 #include "agents/database/routing/http_check.h"
 #include "agents/database/routing/role_command.h"
 #include "agents/database/rules/node_list.h"
+#include "agents/database/support/incident.h"
 #include "agents/database/support/process.h"
 #include "agents/database/support/run_dir.h"
 #include "lib/event.h"
@@ -39,6 +40,10 @@ bool role_tell(const struct ocf *ocf, enum role_event event)
 
     if (event == ROLE_RELOADED && !ocf_given(ocf, DATABASE_AGENT_PORT))
         program_serves(ocf, 0, "closed", why);
+    if (event == ROLE_SITE_CLOSING)
+        incident_note_closing(
+            ocf,
+            "its site is no longer the active one, or hands over to the other");
     if (event == ROLE_CLOSING || event == ROLE_SITE_CLOSING)
         announce(ocf, "closed", why);
     if (event == ROLE_CONFIRMED)
@@ -144,6 +149,21 @@ static bool is_preferred(struct action *action)
                : local && strcmp(record.primary, action->self) == 0;
 }
 
+/* Without the record, a successor keeps its score. Pacemaker might otherwise promote another node. */
+static bool serves_ahead(const struct action *action)
+{
+    const struct failover *failover = &action->failover;
+    char path[PATH_MAX], last[2];
+
+    if (failover->out.successor != FAILOVER_UNREAD)
+        return failover->out.successor == FAILOVER_THIS_NODE &&
+               !failover->out.overtaken;
+    runfile_head(last, sizeof last, "%s",
+                 run_dir_path(action->ocf, "score", path));
+    return failover->out.writable &&
+           (failover->mode.goes_ahead || last[0] == '0' + PROGRAM_PREFERRED);
+}
+
 void role_publish_defects(struct action *action, bool primary)
 {
     struct fitness_verdict verdict = {.withholds = false};
@@ -157,13 +177,10 @@ void role_publish_defects(struct action *action, bool primary)
             !primary &&
             node_list_has(action->failover.policy.nofailover, action->self);
     }
-    offer_score(action->ocf,
-                verdict.withholds ? PROGRAM_NEVER
-                : (action->failover.out.successor == FAILOVER_THIS_NODE &&
-                   !action->failover.out.overtaken) ||
-                        is_preferred(action)
-                    ? PROGRAM_PREFERRED
-                    : PROGRAM_READY);
+    offer_score(action->ocf, verdict.withholds ? PROGRAM_NEVER
+                             : serves_ahead(action) || is_preferred(action)
+                                 ? PROGRAM_PREFERRED
+                                 : PROGRAM_READY);
     action->degraded = verdict.degraded;
     action->replaceable = verdict.replaceable;
 }
@@ -241,6 +258,8 @@ enum failover_result role_publish(struct action *action,
         announce(action->ocf, NULL, action->mute);
     if (failover->out.writable)
         followers_open(action->ocf);
+    if (failover->out.writable && failover->out.state == HEALTH_PRIMARY)
+        incident_note_serving(action->ocf);
     if (failover->out.weakened)
         ocf_log(
             action->ocf, LOG_WARNING,

@@ -12,6 +12,7 @@
 #include "agents/database/node/role.h"
 #include "agents/database/pulse/remedy.h"
 #include "agents/database/report/pulse.h"
+#include "agents/database/support/incident.h"
 #include "lib/event.h"
 
 enum {
@@ -54,6 +55,7 @@ void reaction_note(struct ocf *ocf)
     enum pulse_fault noted = PULSE_WELL;
     struct pulse_sheet sheet;
     uint64_t due_ms = 0;
+    bool unfit = false;
 
     while ((sheet = pulse_read(ocf)).view.fault != PULSE_WELL) {
         if (sheet.view.fault != noted || ocf_now_ms() >= due_ms) {
@@ -63,6 +65,10 @@ void reaction_note(struct ocf *ocf)
         if (sheet.view.fault != noted)
             ocf_log(ocf, LOG_WARNING, "this node does not serve: %s",
                     sheet.why);
+        if (sheet.view.unfit && !unfit && role_is_held(ocf))
+            incident_note(ocf, EVENT_CLOSED, "the primary cannot serve: %s",
+                          sheet.why);
+        unfit = sheet.view.unfit;
         noted = sheet.view.fault;
         poll(NULL, 0, PAUSE_MS);
     }

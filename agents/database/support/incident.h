@@ -16,6 +16,15 @@ void incident_note(const struct ocf *ocf, enum event_kind kind,
                    const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
+/* The server takes writes. */
+void incident_note_serving(const struct ocf *ocf);
+
+/* This action's reason is why Pacemaker may end that. */
+void incident_keep_reason(const struct ocf *ocf);
+
+/* The server has ended, or is about to be closed. Only the first call after incident_note_serving is an incident. */
+void incident_note_closing(const struct ocf *ocf, const char *why);
+
 /* Adds the lines that wait, and gives the same ones until incident_forget. False: there are none. */
 bool incident_load(const struct ocf *ocf, struct buf *lines);
 void incident_forget(const struct ocf *ocf);

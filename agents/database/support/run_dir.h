@@ -15,6 +15,7 @@
  *   pulse.1           beat           its judgement; until a stop
  *   pulse.parameters  pulse          what that process was started with; until they change
  *   pulse.callback    pulse          all parameters; while it is being started
+ *   pulse.login       pulse          a note: when an action last logged in; until the next
  *   directories       disk_probe     where the server's data is; until that changes
  *   pooler            pooler         the parameters for its commands; until the next command
  *   leaving           leaving        standbys that are about to stop; at most a minute
@@ -27,6 +28,7 @@
  *   parameters        checkup        digests of those at the server's start; until the next start
  *   outdated          outdated       replaced programs that still run; until something changes
  *   hand-back*        handback       the parameters for that worker; while it is being started
+ *   serving           incident       a note: the primary's closing is still to be explained
  *   copy-attempts     copy_attempts  failed copies; until the node replicates
  *   copy-reason       a driver       a note: how its source has refused it; likewise
  *   copy-cause        copy_cause     a note: why its data are replaced; until they are, or it replicates

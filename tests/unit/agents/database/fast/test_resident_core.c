@@ -508,6 +508,31 @@ static void an_unchanged_cluster_is_rarely_simulated(void **state)
     assert_int_equal(pause_after((struct simulation){.rank = -1}), 60000);
 }
 
+static bool is_told_to_close(void)
+{
+    begin_step();
+    tell(RESIDENT_ON_STEP_END);
+    return (core.last_step.facts & STEP_UNWANTED) != 0;
+}
+
+static void an_old_simulation_closes_no_successor(void **state)
+{
+    struct simulation nobody = {.managed = true, .forbids = true, .rank = -1};
+
+    (void)state;
+    begin(nobody, FAILOVER_IDLE);
+    assert_false(is_told_to_close());
+    begin_step();
+    say((struct step_order){.order = FAILOVER_IDLE, .wanted = true, .term = 7});
+    tell(RESIDENT_ON_STEP_END);
+    for (nobody.term = 6; nobody.term <= 7; nobody.term++) {
+        assess(nobody);
+        assert_int_equal(is_told_to_close(), nobody.term == 7);
+    }
+    tell(RESIDENT_ON_CIB);
+    assert_false(is_told_to_close());
+}
+
 static void a_routine_step_gives_way_to_a_takeover(void **state)
 {
     (void)state;
@@ -627,6 +652,7 @@ int main(void)
         cmocka_unit_test(a_standby_leaves_the_lease_to_better_candidates),
         cmocka_unit_test(a_standby_asks_only_once_pacemaker_would_promote_it),
         cmocka_unit_test(an_unchanged_cluster_is_rarely_simulated),
+        cmocka_unit_test(an_old_simulation_closes_no_successor),
         cmocka_unit_test(a_routine_step_gives_way_to_a_takeover),
         cmocka_unit_test(a_lease_from_an_earlier_term_is_asked_for_again),
         cmocka_unit_test(steps_that_fail_or_ask_for_more_are_spaced_out),

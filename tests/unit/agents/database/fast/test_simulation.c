@@ -65,6 +65,35 @@ static void nobody_goes_ahead_if_nobody_would_be_promoted(void **state)
     assert_false(seen_by("b", text).promotes);
 }
 
+#define RUNS INSTANCE("db", "Unpromoted", "true", "a")
+#define BUSY "<rsc_action action='stop' resource='state:0'/>"
+
+static bool forbids(const char *score, const char *actions, const char *after)
+{
+    char text[1024];
+
+    snprintf(text, sizeof text,
+             "<pacemaker-result><cluster_status>" RUNS "</cluster_status>"
+             "<promotion_score id='db:0' score='%s' node='a'/>"
+             "<actions>%s</actions><revised_cluster_status>%s" END,
+             score, actions, after);
+    return seen_by("a", text).forbids;
+}
+
+/* The scores are those of Pacemaker 2.1.5. */
+static void only_the_configuration_forbids_a_promotion(void **state)
+{
+    (void)state;
+    assert_true(forbids("-INFINITY", BUSY, RUNS)); /* a ban, or target-role */
+    assert_true(forbids("-48", "", RUNS));
+    assert_true(forbids("2", "", RUNS));   /* promoted-max=0 */
+    assert_false(forbids("-1", "", RUNS)); /* the scores are lost */
+    assert_false(forbids("2", BUSY, RUNS));
+    assert_false(forbids("-INFINITY", BUSY, ""));
+    assert_false(forbids("-INFINITY", BUSY,
+                         RUNS INSTANCE("db", "Promoted", "true", "b")));
+}
+
 static void no_answer_closes_no_primary(void **state)
 {
     (void)state;
@@ -117,6 +146,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(pacemakers_choice_comes_first),
         cmocka_unit_test(nobody_goes_ahead_if_nobody_would_be_promoted),
+        cmocka_unit_test(only_the_configuration_forbids_a_promotion),
         cmocka_unit_test(no_answer_closes_no_primary),
         cmocka_unit_test(a_simulation_that_ends_early_is_incomplete),
         cmocka_unit_test(layout_quotes_and_entities_do_not_matter),
