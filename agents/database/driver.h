@@ -64,6 +64,7 @@ struct details;
 struct handback_driver;
 struct inspection;
 struct inventory;
+struct retention;
 struct routes;
 
 /* --- replication --- */
@@ -244,6 +245,9 @@ struct driver {
     /* At the end of a monitor: adds what it can learn quickly over the existing connection
      * (details.h). It changes nothing, and sets no reason. */
     void (*describe)(void *context, struct details *details);
+
+    /* Before that: keeps the log that other members need, and measures it (node/retention.h). It sets no reason. */
+    void (*retain)(void *context, struct retention *retention);
 
     /* --- optional: a second site --- */
 
