@@ -42,6 +42,7 @@ libprogram_a_SOURCES = \
 	supervise/program/enter.c supervise/program/enter.h \
 	supervise/program/execute.c supervise/program/execute.h \
 	supervise/program/family.c supervise/program/family.h \
+	supervise/program/guard.c supervise/program/guard.h \
 	supervise/program/host.c supervise/program/host.h \
 	supervise/program/options.c supervise/program/options.h \
 	supervise/program/pidfile.c supervise/program/pidfile.h \

@@ -81,6 +81,8 @@ const char *process_end_text(const struct process_end *end, char *text,
 {
     if (end->signalled)
         snprintf(text, size, "signal %d (%s)", end->code, strsignal(end->code));
+    else if (end->code < 0)
+        snprintf(text, size, "an unknown exit code");
     else
         snprintf(text, size, "exit code %d", end->code);
     return text;

@@ -25,7 +25,7 @@ struct process {
 
 struct process_end {
     bool signalled;
-    int code; /* exit code, or signal */
+    int code; /* exit code, or signal; -1: not known */
 };
 
 /* Forks. The child has default signal actions, no blocked signal and a session

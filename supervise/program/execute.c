@@ -2,20 +2,23 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include "lib/newer_calls.h"
 
-enum { PIPE_FD = 3 };
+enum { PIPE_FD = 3, LIFELINE_FD = 4, BEYOND_SCRIPTS_FD = 40 };
 
 struct launching {
     const struct enter *enter;
     int output;
     int errors;
     int pipe;
+    int lifeline;
     pid_t parent;
 };
 
@@ -35,16 +38,30 @@ static int try_log(const char *path, char *error, size_t error_size)
     return 0;
 }
 
+/* As root. False: errno. */
+static bool hold_lifeline(void)
+{
+    const int fd = fcntl(LIFELINE_FD, F_DUPFD, BEYOND_SCRIPTS_FD);
+
+    return fd >= 0 && close(LIFELINE_FD) == 0 &&
+           fcntl(fd, F_SETOWN, getpid()) == 0 &&
+           fcntl(fd, F_SETSIG, SIGKILL) == 0 &&
+           fcntl(fd, F_SETFL, O_ASYNC) == 0;
+}
+
 static int arrange(const struct launching *launching, char *error,
                    size_t error_size)
 {
     const struct program_options *options = launching->enter->options;
+    const bool lined = launching->lifeline >= 0;
     int null = open("/dev/null", O_RDWR | O_CLOEXEC);
 
     if (null < 0 || dup2(null, 0) < 0 || dup2(launching->output, 1) < 0 ||
         dup2(launching->errors, 2) < 0 ||
         dup3(launching->pipe, PIPE_FD, O_CLOEXEC) < 0 ||
-        syscall(SYS_close_range, PIPE_FD + 1, ~0U, 0) < 0) {
+        (lined && dup2(launching->lifeline, LIFELINE_FD) < 0) ||
+        syscall(SYS_close_range, LIFELINE_FD + lined, ~0U, 0) < 0 ||
+        (lined && !hold_lifeline())) {
         snprintf(error, error_size, "%s", strerror(errno));
         return errno;
     }
@@ -76,6 +93,8 @@ static int run_program(void *context)
 
     if (arrange(launching, error, sizeof(error)) == 0) {
         process_die_with(launching->parent); /* a change of user undoes it */
+        if (launching->lifeline >= 0)
+            prctl(PR_SET_PDEATHSIG, 0);
         execv(argv[0], argv);
         snprintf(error, sizeof(error), "%.200s: %s", argv[0],
                  why_not(argv[0], errno));
@@ -85,10 +104,13 @@ static int run_program(void *context)
 }
 
 int execute_start(struct execute *execute, const struct enter *enter,
-                  int output, int errors)
+                  int output, int errors, int lifeline)
 {
-    struct launching launching = {
-        .enter = enter, .output = output, .errors = errors, .parent = getpid()};
+    struct launching launching = {.enter = enter,
+                                  .output = output,
+                                  .errors = errors,
+                                  .lifeline = lifeline,
+                                  .parent = getpid()};
     int ends[2];
 
     if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) < 0)

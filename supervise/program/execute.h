@@ -22,9 +22,10 @@ struct execute {
     char reason[512];
 };
 
-/* 0 or errno. */
+/* The program is killed when this process ends; or, unless `lifeline` is -1, when that pipe has no
+ * writer left. It then has the pipe open too. 0 or errno. */
 int execute_start(struct execute *execute, const struct enter *enter,
-                  int output, int errors);
+                  int output, int errors, int lifeline);
 
 /* When the pipe can be read: whether it is decided; then `reason` says why it was not
  * executed, or is "". */

@@ -1,21 +1,16 @@
 #include "supervise/program/family.h"
 
 #include <dirent.h>
-#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
-#include <sys/syscall.h>
-#include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "lib/buf.h"
 #include "lib/newer_calls.h"
 
-enum { PROC_PATH = 64, PAUSE_MS = 10 };
+enum { PROC_PATH = 64 };
 
 /* All processes that have not ended, by pid. */
 struct relative {
@@ -144,55 +139,6 @@ size_t family_signal(const struct family *family, int signal)
     }
     buf_free(&census.room);
     return count;
-}
-
-/* ---- the guard ---- */
-
-/* Whether a child is left. */
-static bool reap(void)
-{
-    pid_t ended;
-
-    do {
-        ended = waitpid(-1, NULL, WNOHANG);
-    } while (ended > 0);
-    return ended == 0;
-}
-
-__attribute__((noreturn)) static void guard(pid_t supervisor, int lock_fd)
-{
-    struct family family = {.guard = getpid()};
-    struct timespec pause = {.tv_nsec = PAUSE_MS * 1000000L};
-    pid_t ended;
-
-    prctl(PR_SET_NAME, "hotwarm-guard");
-    for (int number = 1; number < NSIG; number++) {
-        if (number != SIGCHLD)
-            signal(number, SIG_IGN);
-    }
-    if (dup2(lock_fd, 0) == 0)
-        syscall(SYS_close_range, 1, ~0U, 0);
-    do {
-        ended = wait(NULL);
-    } while (ended != supervisor && (ended > 0 || errno == EINTR));
-    while (reap()) {
-        family_signal(&family, SIGKILL);
-        nanosleep(&pause, NULL);
-    }
-    _exit(0);
-}
-
-int family_guard(struct family *family, int lock_fd)
-{
-    *family = (struct family){.guard = getpid()};
-    if (prctl(PR_SET_CHILD_SUBREAPER, 1) < 0)
-        return errno;
-    pid_t pid = fork();
-    if (pid < 0)
-        return errno;
-    if (pid > 0)
-        guard(pid, lock_fd);
-    return 0;
 }
 
 /* ---- who listens ---- */

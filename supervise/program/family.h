@@ -2,8 +2,7 @@
  *
  * WHAT
  *   A process may leave its group and its session, but not its parents: when one
- *   ends, its children go to the next subreaper above. That is the guard, a process
- *   that does nothing else:
+ *   ends, its children go to the next subreaper above. That is the guard (guard.h):
  *
  *      guard (subreaper) -- hotwarm-program -- the program -- its children
  *         |                    |- Pacemaker's tools, the relay: not of the family
@@ -13,7 +12,7 @@
  *   children with theirs.
  *
  * INVARIANTS (tests/supervise/run-program)
- *   When hotwarm-program ends, however it does, the guard kills what is left and
+ *   When hotwarm-program ends without a successor, the guard kills what is left and
  *   then ends itself. The lock that both hold is free only then.
  *   It leaves no zombie to process 1, which may reap late or never: a program that finds
  *   one in its pid file believes that it runs already.
@@ -31,10 +30,6 @@ struct family {
     pid_t guard;
     pid_t program; /* 0: it does not run */
 };
-
-/* Forks; returns in the child, while this process becomes the guard, which keeps
- * `lock_fd` alone of all descriptors. 0 or errno. */
-int family_guard(struct family *family, int lock_fd);
 
 /* Signals all of the family, 0 to signal none. How many there are. */
 size_t family_signal(const struct family *family, int signal);

@@ -13,6 +13,7 @@
 
 #include "lib/log.h"
 #include "lib/mem.h"
+#include "lib/newer_calls.h"
 #include "supervise/cluster.h"
 #include "supervise/command.h"
 #include "supervise/lines.h"
@@ -41,7 +42,7 @@ enum {
     SCORE_INTERVAL_MS = 10000,
     WHY_MAX = 600,
     SAID_MAX = 256,
-    SERVES_MAX = 32
+    SERVES_MAX = GUARD_WORD_BYTES
 };
 
 struct host {
@@ -63,6 +64,7 @@ struct host {
     bool is_ready;      /* but still on trial */
     struct timer late;  /* nobody waits for longer until it is ready */
     struct timer trial; /* until it has lasted long enough; trial.h */
+    struct timer beat;
     struct score score;
     struct ready *ready;
     struct relay *relay;
@@ -86,11 +88,27 @@ static void answer(struct host *host, enum waits what, const char *error)
     buf_free(&text);
 }
 
+static void write_will(const struct host *host)
+{
+    struct guard_will *will = host->settings.will;
+
+    if (will == NULL)
+        return;
+    will->began_ms = host->began_ms;
+    will->score = host->score.usual;
+    will->enter = host->enter;
+    will->check = *host->settings.check;
+    snprintf(will->word, sizeof(will->word), "%s", host->settings.check->word);
+    will->program =
+        host->state == RUNNING && !host->stop_asked ? host->family.program : 0;
+}
+
 /* What is said to HAProxy. */
 static void turn(struct host *host, enum state state)
 {
     host->state = state;
     host->settings.check->word = state == RUNNING ? "ready up\n" : "stopped\n";
+    write_will(host);
 }
 
 /* ---- the end ---- */
@@ -277,7 +295,8 @@ static int32_t host_on_executed(int32_t fd, int32_t revents, void *data)
 static int32_t host_on_program_ended(int32_t fd, int32_t revents, void *data)
 {
     struct host *host = data;
-    struct process_end end;
+    /* The guard reaps one that was taken over. */
+    struct process_end end = {.code = -1};
 
     (void)revents;
     if (process_reap(&host->execute.process, &end) == EAGAIN)
@@ -286,6 +305,7 @@ static int32_t host_on_program_ended(int32_t fd, int32_t revents, void *data)
     execute_decided(&host->execute);
     stop_listening(host);
     host->family.program = 0;
+    write_will(host);
     if (host->state == STARTING || host->state == RUNNING)
         fail(host, &end);
     else
@@ -301,9 +321,10 @@ static int begin_program(struct host *host)
     host->began_ms = timer_now_ms();
     host->trial_ms = trial_ms(host->settings.trial_path);
     host->is_ready = false;
-    int rc =
-        execute_start(&host->execute, &host->enter, relay_output(host->relay),
-                      relay_errors(host->relay));
+    int rc = execute_start(
+        &host->execute, &host->enter, relay_output(host->relay),
+        relay_errors(host->relay),
+        host->settings.will != NULL ? host->settings.will->lifeline : -1);
     if (rc != 0)
         return rc;
     int32_t status =
@@ -418,6 +439,7 @@ static void host_on_end(struct host *host, struct lines_asker *asker,
 static void stop(struct host *host, uint64_t limit_ms)
 {
     host->stop_asked = true;
+    write_will(host);
     if (host->state == IDLE || host->state == FAILED)
         leave(host);
     else
@@ -617,6 +639,7 @@ static void host_on_asked(void *context, struct lines_asker *asker,
         buf_printf(&text, "ok\n");
         break;
     }
+    write_will(host);
     if (text.len > 0)
         lines_answer(asker, &text);
     buf_free(&text);
@@ -638,12 +661,51 @@ static void make_cluster(struct host *host)
         .resource = options->resource,
         .node = host->settings.node,
         .tools_dir = options->tools_dir,
+        .resumes = host->state == RUNNING,
         .report_delay_ms = options->report_delay_ms,
         .score_interval_ms =
             options->promotable || options->scored ? SCORE_INTERVAL_MS : 0};
 
     host->cluster = cluster_new(host->loop, &settings);
     score_begin(&host->score, host->loop, host->cluster, options->promotable);
+    if (host->settings.will != NULL && host->state == RUNNING) {
+        host->score.usual = host->settings.will->score;
+        score_end_claim(&host->score);
+    }
+}
+
+static void host_on_beat(void *context)
+{
+    struct host *host = context;
+
+    host->settings.will->beats++;
+    timer_arm(&host->beat, GUARD_BEAT_MS);
+}
+
+/* From a hotwarm-program that has died. The agent's next monitor reports a port that is lost. */
+static int take_over(struct host *host, const struct guard_will *will)
+{
+    struct process *process = &host->execute.process;
+    char error[WHY_MAX];
+
+    *process = (struct process){will->program, pidfd_open(will->program, 0)};
+    if (process->fd < 0)
+        return errno;
+    host->state = RUNNING;
+    host->ended = false;
+    host->family.program = process->pid;
+    host->began_ms = will->began_ms;
+    host->enter = will->enter;
+    if (will->check.fd >= 0)
+        agentcheck_open(host->settings.check, will->check.where, error,
+                        sizeof(error));
+    memcpy(host->serves, will->word, sizeof(host->serves));
+    host->settings.check->word = host->serves;
+    log_warn("%s: hotwarm-program has died or hung: taking over its program "
+             "(pid %d)",
+             host->name, (int)process->pid);
+    return -qb_loop_poll_add(host->loop, QB_LOOP_HIGH, process->fd, POLLIN,
+                             host, host_on_program_ended);
 }
 
 int host_start(qb_loop_t *loop, const struct host_settings *settings,
@@ -657,6 +719,7 @@ int host_start(qb_loop_t *loop, const struct host_settings *settings,
                           .settings = *settings,
                           .name = options->resource,
                           .ended = true,
+                          .relay = settings->relay,
                           .family = *settings->family};
     host->execute = (struct execute){.process = {.fd = -1}, .pipe = -1};
     host->enter.options = options;
@@ -669,12 +732,20 @@ int host_start(qb_loop_t *loop, const struct host_settings *settings,
                                    .context = host};
     host->ending.timer = (struct timer){
         .loop = loop, .fire = host_on_ending_timer, .context = host};
-    turn(host, IDLE);
+    host->beat =
+        (struct timer){.loop = loop, .fire = host_on_beat, .context = host};
     host->late =
         (struct timer){.loop = loop, .fire = host_on_late, .context = host};
     host->trial =
         (struct timer){.loop = loop, .fire = host_on_trial, .context = host};
-    rc = relay_start(loop, options, &host->relay);
+    if (settings->will != NULL)
+        timer_arm(&host->beat, GUARD_BEAT_MS);
+    if (settings->will != NULL && settings->will->program != 0)
+        rc = take_over(host, settings->will);
+    else
+        turn(host, IDLE);
+    if (rc == 0)
+        rc = relay_start(host->relay, loop);
     if (rc == 0)
         rc = ready_open(loop, options, settings->notify_path, &host->ready);
     if (rc == 0)
@@ -697,6 +768,7 @@ void host_free(struct host *host)
     if (host == NULL)
         return;
     timer_stop(&host->ending.timer);
+    timer_stop(&host->beat);
     timer_stop(&host->score.claim);
     timer_stop(&host->late);
     timer_stop(&host->trial);

@@ -44,8 +44,9 @@
 #include <qb/qbloop.h>
 
 #include "supervise/program/agentcheck.h"
-#include "supervise/program/family.h"
+#include "supervise/program/guard.h"
 #include "supervise/program/options.h"
+#include "supervise/program/relay.h"
 
 #define HOST_LINE_MAX 4096
 #define HOST_LIMIT_MAX_MS 3600000
@@ -61,6 +62,9 @@ struct host_settings {
     const char *output_path; /* for relay_save */
     int lock_fd;
     struct agentcheck *check;
+    struct relay *relay; /* the host starts and ends it */
+    struct guard_will
+        *will; /* may be NULL. If it names a program, that is taken over */
 };
 
 struct host;

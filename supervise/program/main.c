@@ -4,7 +4,7 @@
  *   places       RUN_DIR/RESOURCE/ and its lock
  *   sockets      with the lock held
  *   background   errors up to here are on stderr; later ones are answers or logged
- *   guard        this process' parent from then on (family.h)
+ *   guard        this process' parent from then on (guard.h)
  *   host         the program, and the loop until the end
  */
 #include <errno.h>
@@ -40,6 +40,8 @@ struct supervisor {
     struct agentcheck check;
     struct launch launch;
     struct family family;
+    struct guard_will *will;
+    struct relay *relay;
     qb_loop_t *loop;
     struct host *host;
     char error[512];
@@ -117,6 +119,8 @@ static int begin(struct supervisor *supervisor)
                                      .trial_path = supervisor->trial_path,
                                      .output_path = supervisor->output_path,
                                      .lock_fd = supervisor->lock_fd,
+                                     .will = supervisor->will,
+                                     .relay = supervisor->relay,
                                      .check = &supervisor->check};
 
     supervisor->stop = (struct startup_stop){on_stop, supervisor};
@@ -126,11 +130,28 @@ static int begin(struct supervisor *supervisor)
     return host_start(supervisor->loop, &settings, &supervisor->host);
 }
 
+static void let_go(void *context)
+{
+    struct supervisor *supervisor = context;
+
+    close(supervisor->launch.pipe);
+    supervisor->launch = (struct launch){.pipe = -1, .told = true};
+    if (supervisor->check.fd >= 0)
+        close(supervisor->check.fd);
+    supervisor->check.fd = -1;
+    relay_stop_writing(supervisor->relay);
+}
+
 /* From here on there may be nobody at stderr. */
 static int supervise(struct supervisor *supervisor)
 {
-    int rc = family_guard(&supervisor->family, supervisor->lock_fd);
+    int rc = relay_make(&supervisor->options, &supervisor->relay);
 
+    if (rc == 0 && supervisor->options.scored)
+        rc = guard_make_will(&supervisor->will);
+    if (rc == 0)
+        rc = guard_begin(&supervisor->family, supervisor->lock_fd,
+                         supervisor->will, let_go, supervisor);
     log_open("hotwarm-program", LOG_TO_SYSLOG);
     places_sign(supervisor->lock_fd);
     if (rc == 0)

@@ -259,17 +259,13 @@ static int make_pipes(struct relay *relay)
     return 0;
 }
 
-int relay_start(qb_loop_t *loop, const struct program_options *options,
-                struct relay **out)
+int relay_make(const struct program_options *options, struct relay **out)
 {
     struct relay *relay = mem_calloc(1, sizeof(*relay));
     const char *errors = options->errlogfile;
 
-    *relay = (struct relay){.loop = loop,
-                            .options = options,
-                            .streams = 1,
-                            .ends = {{-1, -1}, {-1, -1}},
-                            .parent = getpid()};
+    *relay = (struct relay){
+        .options = options, .streams = 1, .ends = {{-1, -1}, {-1, -1}}};
     relay->process.fd = -1;
     if (errors != NULL &&
         (options->logfile == NULL || strcmp(errors, options->logfile) != 0))
@@ -281,8 +277,30 @@ int relay_start(qb_loop_t *loop, const struct program_options *options,
         relay->shared = NULL;
         return errno;
     }
-    int rc = make_pipes(relay);
-    return rc != 0 ? rc : begin(relay);
+    return make_pipes(relay);
+}
+
+int relay_start(struct relay *relay, qb_loop_t *loop)
+{
+    char path[32];
+
+    relay->loop = loop;
+    relay->parent = getpid();
+    for (size_t i = 0; i < relay->streams && relay->ends[i][1] < 0; i++) {
+        snprintf(path, sizeof(path), "/proc/self/fd/%d", relay->ends[i][0]);
+        relay->ends[i][1] = open(path, O_WRONLY | O_CLOEXEC);
+        if (relay->ends[i][1] < 0)
+            return errno;
+    }
+    return begin(relay);
+}
+
+void relay_stop_writing(struct relay *relay)
+{
+    for (size_t i = 0; i < relay->streams; i++) {
+        close(relay->ends[i][1]);
+        relay->ends[i][1] = -1;
+    }
 }
 
 int relay_output(const struct relay *relay)
@@ -341,10 +359,7 @@ void relay_end(struct relay *relay)
     if (relay->process.fd >= 0) {
         struct pollfd poll_fd = {.fd = relay->process.fd, .events = POLLIN};
         qb_loop_poll_del(relay->loop, relay->process.fd);
-        for (size_t i = 0; i < relay->streams; i++) {
-            close(relay->ends[i][1]);
-            relay->ends[i][1] = -1;
-        }
+        relay_stop_writing(relay);
         poll(&poll_fd, 1, LAST_MS);
         process_reap(&relay->process, &end);
         process_release(&relay->process);

@@ -33,8 +33,13 @@ struct relay;
 
 /* What `options` points to has to outlive it; lines will have the resource's name. 0 or
  * errno. */
-int relay_start(qb_loop_t *loop, const struct program_options *options,
-                struct relay **relay);
+int relay_make(const struct program_options *options, struct relay **relay);
+
+/* Starts its process. 0 or errno. */
+int relay_start(struct relay *relay, qb_loop_t *loop);
+
+/* For the guard, which only keeps the pipes from breaking. A fork of it can call relay_start. */
+void relay_stop_writing(struct relay *relay);
 
 /* Where the program is to write. */
 int relay_output(const struct relay *relay);
