@@ -43,6 +43,7 @@ static void tend_residents(const struct ocf *ocf, bool changed)
 {
     struct program_seen program;
 
+    process_end_hung(ocf);
     fast_tend(ocf, changed);
     program_look(ocf, &program);
     /* By hand, the agent may not know the node's name. */

@@ -362,6 +362,9 @@ static void await_events(struct resident *resident)
         [ASSESS] = on_assessment};
     uint64_t now_ms = ocf_now_ms(), due_ms = resident->wake_ms;
 
+    process_note_life();
+    if (due_ms > now_ms + PROCESS_ALIVE_MS)
+        due_ms = now_ms + PROCESS_ALIVE_MS;
     if (!is_connected(resident) && resident->reconnect_ms < due_ms)
         due_ms = resident->reconnect_ms;
     if (poll(resident->fds, SOURCES,

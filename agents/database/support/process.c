@@ -1,7 +1,9 @@
 #include "agents/database/support/process.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -122,10 +124,80 @@ void process_end(const struct ocf *ocf, enum process which)
         run_dir_remove(ocf, row->files[i]);
 }
 
+/* --- signs of life: "PID TIME" in a note beside the lock --- */
+
+enum { NAME_BYTES = 32 };
+
+static struct {
+    const struct ocf *ocf;
+    char name[NAME_BYTES];
+    uint64_t noted_ms;
+} own_sign;
+
+static const char *name_sign(enum process which, char name[NAME_BYTES])
+{
+    snprintf(name, NAME_BYTES, "%s.alive", ROWS[which].lock);
+    return name;
+}
+
+void process_note_life(void)
+{
+    if (own_sign.ocf == NULL ||
+        ocf_now_ms() < own_sign.noted_ms + PROCESS_ALIVE_MS)
+        return;
+    own_sign.noted_ms = ocf_now_ms();
+    run_dir_note(own_sign.ocf, own_sign.name, "%d %" PRIu64, (int)getpid(),
+                 own_sign.noted_ms);
+}
+
+static bool is_overdue(const struct ocf *ocf, enum process which)
+{
+    char name[NAME_BYTES], text[RUN_DIR_NOTE_BYTES];
+    uint64_t at_ms;
+    int pid;
+
+    return sscanf(run_dir_read_note(ocf, name_sign(which, name), text),
+                  "%d %" SCNu64, &pid, &at_ms) == 2 &&
+           ocf_now_ms() > at_ms + PROCESS_HUNG_MS &&
+           pid == run_dir_signal(ocf, ROWS[which].lock, 0);
+}
+
+static bool stays_overdue(const struct ocf *ocf, enum process which)
+{
+    const uint64_t until_ms = ocf_now_ms() + END_MS;
+
+    while (is_overdue(ocf, which)) {
+        if (ocf_now_ms() >= until_ms)
+            return true;
+        poll(NULL, 0, LOOK_MS);
+    }
+    return false;
+}
+
+void process_end_hung(const struct ocf *ocf)
+{
+    for (enum process which = 0; which < PROCESS_ROLE; which++) {
+        /* The whole node may have been paused. */
+        if (!stays_overdue(ocf, which))
+            continue;
+        ocf_log(ocf, LOG_WARNING, "%s hangs: starting it again",
+                which == PROCESS_LEASE ? "hotwarm-lease" : ROWS[which].name);
+        if (which == PROCESS_PULSE)
+            kill_pulse(ocf);
+        else
+            process_signal(ocf, which, SIGKILL);
+        stays_overdue(ocf, which); /* until its lock is free */
+    }
+}
+
+/* --- in the process --- */
+
 bool process_settle(const struct ocf *ocf, enum process which)
 {
     const struct row *row = &ROWS[which];
 
+    own_sign.ocf = ocf;
+    name_sign(which, own_sign.name);
     if (row->name != NULL)
         prctl(PR_SET_NAME, row->name);
     return setsid() >= 0 && chdir("/") == 0 &&
@@ -136,6 +208,7 @@ bool process_settle(const struct ocf *ocf, enum process which)
 bool process_is_hosted(const struct ocf *ocf, uint64_t *hosted_ms,
                        struct program_seen *program)
 {
+    process_note_life();
     program_look_until(ocf, ocf_now_ms() + LOOK_MS, program);
     if (!program->answered && program->state == PROGRAM_STOPPED)
         return ocf_now_ms() - *hosted_ms < LINGER_MS;

@@ -48,6 +48,14 @@ pid_t process_call(const struct ocf *ocf, enum process which,
 /* `signal` may be 0. False: it does not run. */
 bool process_signal(const struct ocf *ocf, enum process which, int signal);
 
+/* In the process, at least every PROCESS_ALIVE_MS. process_is_hosted includes it. */
+enum { PROCESS_ALIVE_MS = 3000, PROCESS_HUNG_MS = 15000 };
+void process_note_life(void);
+
+/* Kills those that have given no such sign for PROCESS_HUNG_MS, so that they can be started again.
+ * Those of earlier releases give none, and are left alone. */
+void process_end_hung(const struct ocf *ocf);
+
 /* Kills it, and removes its files. The lease's parameters stay until process_forget. */
 void process_end(const struct ocf *ocf, enum process which);
 
