@@ -75,26 +75,32 @@ static bool on_present(void *context, uint32_t node)
 }
 
 /* A lane ends with its process, and so do the messages in it. */
-static void restart(uint32_t id)
+static void resume(uint32_t id)
 {
     struct node *node = &nodes[id];
 
     node->asking = false;
-    node->lease = (struct lease){
-        .calls = {on_send, on_answer, on_voters, on_present, node},
-        .self = id,
-        .started_ms = now};
+    lease_begin(&node->lease, id, now);
+    node->lease.calls =
+        (struct lease_calls){on_send, on_answer, on_voters, on_present, node};
     for (size_t i = queued; i-- > 0;) {
         if (queue[i].from == id || queue[i].to == id)
             queue[i] = queue[--queued];
     }
 }
 
+static void restart(uint32_t id)
+{
+    memset(&nodes[id].lease, 0, sizeof nodes[id].lease);
+    resume(id);
+}
+
 static void begin(unsigned count)
 {
     memset(nodes, 0, sizeof nodes);
     voters = count;
-    queued = now = 0;
+    queued = 0;
+    now = 1;
     for (uint32_t i = 1; i <= count; i++)
         restart(i);
     now = BEGIN_MS;
@@ -312,6 +318,18 @@ static void a_restarted_voter_backs_nobody(void **state)
     assert_true(take(3).granted);
 }
 
+static void kept_promises_back_the_holder_at_once(void **state)
+{
+    (void)state;
+    begin(3);
+    assert_true(take(1).granted);
+    ask(1, MS);
+    for (uint32_t id = 1; id <= 3; id++)
+        resume(id);
+    assert_int_equal(take(2).wait_ms, MS);
+    assert_true(take(1).granted);
+}
+
 /* on_answer holds the law. */
 static void never_two_holders(void **state)
 {
@@ -327,6 +345,8 @@ static void never_two_holders(void **state)
             now += chance(8);
             if (what == 0)
                 restart(id);
+            else if (what < 3)
+                resume(id);
             else if (what < 10)
                 nodes[id].cut = chance(3) == 0;
             else if (what < 30 && !nodes[id].asking)
@@ -370,6 +390,7 @@ int main(void)
         cmocka_unit_test(an_older_voter_extends_a_lease),
         cmocka_unit_test(two_voters_back_no_successor),
         cmocka_unit_test(a_restarted_voter_backs_nobody),
+        cmocka_unit_test(kept_promises_back_the_holder_at_once),
         cmocka_unit_test(never_two_holders),
         cmocka_unit_test(cut_messages_promise_nothing),
     };
