@@ -16,6 +16,26 @@
 #include "tools/output/report.h"
 #include "tools/output/text.h"
 
+/* Whether addresses follow this database, and none runs on its primary's node. That happens to a
+ * successor that has opened while Pacemaker is held up. */
+static bool lacks_address(const struct group *group)
+{
+    bool wanted = false;
+
+    if (group->primary == NULL)
+        return false;
+    TREE_EACH (address, group->cluster, "resources") {
+        if (!tree_is(address, "agent", "vip") || cluster_is_disabled(address) ||
+            strcmp(cluster_parameter(address, "follows"), group->name) != 0)
+            continue;
+        if (cluster_serves(group->cluster, address,
+                           tree_get_text(group->primary, "node")))
+            return false;
+        wanted = true;
+    }
+    return wanted;
+}
+
 static const char *state_of(const struct group *group)
 {
     bool fault = tree_count(group->tree, "members", "sound") <
@@ -35,6 +55,7 @@ static const char *state_of(const struct group *group)
     if (!tree_get_flag(group->tree, "serving"))
         return cluster_is_disabled(group->resource) ? "disabled" : "DOWN";
     return !cluster_is_managed(group->cluster, group->resource) ? "unmanaged"
+           : lacks_address(group)                               ? "DOWN"
            : database_is_unconfirmed(group)                     ? "unknown"
            : fault                                              ? "degraded"
            : database_unreported(group->tree) > 0               ? "unknown"
@@ -44,6 +65,11 @@ static const char *state_of(const struct group *group)
 void overview_add_state(const struct group *group)
 {
     tree_string(group->tree, "state", state_of(group));
+    if (lacks_address(group))
+        cluster_note(group->cluster,
+                     "No address of the database %s runs on %s, so clients "
+                     "reach it only by that node's own address.",
+                     group->name, tree_get_text(group->primary, "node"));
     if (tree_get_flag(group->cluster, "needs_device"))
         cluster_note(group->cluster,
                      "The quorum device does not vote, so the loss of one node "
