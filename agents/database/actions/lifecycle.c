@@ -270,6 +270,7 @@ int lifecycle_start(struct ocf *ocf)
         failover_report_restore(&action.failover) != FAILOVER_DONE)
         ocf_log(ocf, LOG_WARNING, "%s", action.store.why);
     if (code == OCF_SUCCESS) {
+        record_store_be_prompt();
         if (program.state == PROGRAM_STOPPED)
             contact_note_start(&action);
         events_note_start(&action);

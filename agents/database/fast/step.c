@@ -414,6 +414,8 @@ static void run_with_turn(struct step *step, struct record *record)
     struct action *action = &step->action;
     struct program_seen program;
 
+    /* Actions wait for the turn. The next step waits for the group without it. */
+    record_store_be_prompt();
     step->lease.has_role = role_is_held(action->ocf);
     program_look(action->ocf, &program);
     if (program.state == PROGRAM_STOPPED) {
