@@ -134,6 +134,24 @@ static int hold_commits(struct pgsql_session *session)
     return waits ? 0 : 1;
 }
 
+/* Whether a commit that satisfies the list `old` also satisfies `names`, of format_names. */
+static bool only_adds(const char *old, const char *names)
+{
+    const size_t head = strcspn(names, "\"");
+
+    if (strncmp(old, names, head) != 0)
+        return false;
+    for (old += head; *old == '"'; old += strspn(old, ", ")) {
+        const char *end = strchr(old + 1, '"');
+
+        if (end == NULL ||
+            memmem(names, strlen(names), old, (size_t)(end + 1 - old)) == NULL)
+            return false;
+        old = end + 1;
+    }
+    return strcmp(old, ")") == 0;
+}
+
 /* Checks both the value in effect and the one in the file, if a reload would apply that. */
 int pgsql_sync_set(void *context, const struct driver_sync *members)
 {
@@ -165,7 +183,12 @@ int pgsql_sync_set(void *context, const struct driver_sync *members)
     primary = pgsql_conn_number(conn, "writable") == 1;
     if (strcmp(pgsql_conn_text(conn, "now"), names) != 0 ||
         strcmp(pgsql_conn_text(conn, "written"), names) != 0) {
-        rc = primary && names[0] != '\0' ? hold_commits(session) : 0;
+        const bool holds =
+            primary && names[0] != '\0' &&
+            !(only_adds(pgsql_conn_text(conn, "now"), names) &&
+              only_adds(pgsql_conn_text(conn, "written"), names));
+
+        rc = holds ? hold_commits(session) : 0;
         if (rc != 0)
             return rc;
         if (!pgsql_session_set(session, "synchronous_standby_names", names) ||

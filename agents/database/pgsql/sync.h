@@ -2,7 +2,8 @@
  *
  * WHAT
  *   While the list changes, all commits wait for a moment. PostgreSQL's processes reload it
- *   one by one, and a commit in between could be acknowledged under the old list.
+ *   one by one, and a commit in between could be acknowledged under the old list. That is harmless if
+ *   the new one only adds standbys, so commits go on when a node joins.
  *
  * INVARIANTS (tests/ocf/run-pgsql-rules)
  *   A name that several standbys use is left out, even if commits then wait.
