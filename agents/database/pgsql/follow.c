@@ -2,9 +2,11 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <signal.h>
 #include <string.h>
 #include <syslog.h>
 
+#include "agents/common/as_user.h"
 #include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/demote.h"
 #include "agents/database/pgsql/param.h"
@@ -19,7 +21,13 @@
 #include "agents/database/pgsql/status.h"
 #include "agents/database/pgsql/unready.h"
 
-enum { REPLAY_PAUSE_MS = 25, PAUSE_MS = 5, LEAST_MS = 5000 };
+enum {
+    REPLAY_PAUSE_MS = 25,
+    PAUSE_MS = 5,
+    LEAST_MS = 5000,
+    RETRY_MS = 80,
+    RESTART_MS = 2000
+};
 
 /* If cluster_name in the configuration were the node's name, a server started from a backup
  * would acknowledge commits. */
@@ -184,6 +192,30 @@ int pgsql_follow(void *context, const char *node)
     return pgsql_paths_write(&session->paths, PGSQL_FILE("refused"), node);
 }
 
+/* With slots to restore, the successor restarts. Its first commits would wait until this standby
+ * tries again by itself. A signal ends that wait. */
+static void hasten_retries(struct pgsql_session *session)
+{
+    const uint64_t until_ms =
+        budget_within_ms(session->database, BUDGET_WAIT, RESTART_MS);
+
+    while (session->conn != NULL && ocf_now_ms() < until_ms &&
+           pgsql_conn_query(
+               session->conn,
+               "SELECT pid FROM pg_get_replication_slots(), "
+               "pg_stat_get_activity(NULL) WHERE "
+               "slot_name = 'hotwarm_keeper' AND backend_type = 'startup' AND "
+               "(SELECT status FROM "
+               "pg_stat_get_wal_receiver()) IS DISTINCT FROM 'streaming'")) {
+        const int startup = (int)pgsql_conn_number(session->conn, "pid");
+
+        if (startup <= 1)
+            return;
+        as_user_kill(session->paths.dir.uid, startup, SIGHUP);
+        poll(NULL, 0, RETRY_MS);
+    }
+}
+
 /* The positions show that both have the same origin, unless this one is only claimed. */
 int pgsql_follow_successor(void *context, const char *node)
 {
@@ -195,7 +227,11 @@ int pgsql_follow_successor(void *context, const char *node)
         return pgsql_follow(session, node);
     pgsql_copy_drop(&session->paths);
     rc = prepare_to_follow(session, node);
-    return rc != 0 ? rc : set_source(session, node);
+    if (rc == 0)
+        rc = set_source(session, node);
+    if (rc == 0)
+        hasten_retries(session);
+    return rc;
 }
 
 int pgsql_follow_fetch(void *context, const char *node,
