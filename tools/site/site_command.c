@@ -21,6 +21,7 @@ enum {
     WRITE_ATTEMPTS = 10,
     POLL_MS = 200,
     REJOIN_POLL_MS = 2000,
+    FOLLOW_MS = 30000,
     REPEAT_MS = 10000
 };
 enum { OPTION_CHECK, OPTION_ACCEPT_LAG, OPTION_TIMEOUT, OPTIONS };
@@ -181,7 +182,7 @@ static int watch(struct run *run)
                 COMMAND_FAILED, "%s; see hotwarm status %s",
                 run->plan.order == SITE_ORDER_MOVE && role != SITE_DEPOSED
                     ? "the move was cancelled, or the other site had stopped "
-                      "following"
+                      "following: the primary's log has the reason"
                     : "the other site has taken over meanwhile",
                 name);
         if (strcmp(text, said) != 0 &&
@@ -325,6 +326,32 @@ static bool listen_again(struct run *run)
     return known;
 }
 
+static bool follows_primary(const struct site_plan *plan)
+{
+    return plan->sites.trouble[0] == '\0' &&
+           position_has(&plan->sites.other.position, &plan->record.base);
+}
+
+/* Just after a switchover, the other site's report is about the old primary, and the agent would
+ * cancel a move. Returns as `look`. */
+static bool await_follower(struct run *run)
+{
+    const uint64_t until_ms = ocf_now_ms() + FOLLOW_MS;
+    bool known = true;
+
+    if (run->plan.record.site.role != SITE_ACTIVE ||
+        run->plan.sites.trouble[0] != '\0' || follows_primary(&run->plan))
+        return true;
+    text_plain(
+        "The primary has changed. Waiting until the other site follows it.");
+    fflush(stdout);
+    while (known && !follows_primary(&run->plan) && ocf_now_ms() < until_ms) {
+        poll(NULL, 0, POLL_MS);
+        known = look(run);
+    }
+    return known;
+}
+
 static void compare_settings(struct run *run)
 {
     struct record_store_conn *store = &run->store;
@@ -358,6 +385,7 @@ static int decide(struct run *run)
     const struct group *group = run->plan.group;
 
     if (!look(run) ||
+        (run->plan.order == SITE_ORDER_MOVE && !await_follower(run)) ||
         (run->plan.order == SITE_ORDER_PROMOTE && !listen_again(run)))
         return report_failure(
             COMMAND_UNDECIDED,

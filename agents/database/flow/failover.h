@@ -85,6 +85,7 @@ enum failover_site_event {
     FAILOVER_SITE_INFORMED, /* remember `informed` until the node stops */
     FAILOVER_SITE_ROUTINE, /* what follows may be interrupted, until the next event */
     FAILOVER_SITE_TAKES, /* clients wait for this relay to open */
+    FAILOVER_SITE_STAYS, /* the primary cancels a move: see out.why */
     FAILOVER_SITE_MOVES, /* the primary is about to close for a move */
     FAILOVER_SITE_CLOSES /* it is about to close for another reason */
 };

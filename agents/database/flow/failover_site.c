@@ -528,6 +528,20 @@ static int offer(struct failover *failover, const struct position *last)
     return rc != 0 ? rc : call(failover, &record, &other);
 }
 
+/* Why the other site cannot take over from a primary at `own`; NULL: it can. */
+static const char *find_hindrance(const struct record *record,
+                                  const struct position *own,
+                                  const struct site_report *other)
+{
+    if (other->role != SITE_STANDBY || !other->sound)
+        return other->why[0] != '\0' ? other->why : "it does not follow";
+    if (!position_has(&other->position, &record->base))
+        return "it has not reported that it follows this primary";
+    return position_has(own, &other->position)
+               ? NULL
+               : "it has writes that this primary lacks";
+}
+
 /* A move that could not be completed now is not begun. */
 static enum failover_result move(struct failover *failover)
 {
@@ -547,9 +561,11 @@ static enum failover_result move(struct failover *failover)
                                     failover_monitor_server(failover, &status));
     if (result != FAILOVER_DONE)
         return result;
-    if (other.role != SITE_STANDBY || !other.sound ||
-        !position_has(&other.position, &record.base) ||
-        !position_has(&status.position, &other.position)) {
+    const char *hindrance = find_hindrance(&record, &status.position, &other);
+
+    if (hindrance != NULL) {
+        failover_explain(failover, "%s", hindrance);
+        note(failover, FAILOVER_SITE_STAYS);
         next = record;
         site_order(&next, SITE_ORDER_CANCEL, NULL, 0);
         return change(failover, STATE_ON_UPDATE, &record, &next);

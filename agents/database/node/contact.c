@@ -120,6 +120,10 @@ static void note(void *context, enum failover_site_event event)
         turn_yield(false);
     else if (ocf_meta("interval", 0) > 0 || action->database.urgent)
         turn_yield_promoted();
+    if (event == FAILOVER_SITE_STAYS)
+        ocf_log(action->ocf, LOG_WARNING,
+                "cancelling the move to " SITE_NODE ": %s",
+                action->failover.out.why);
     if (event == FAILOVER_SITE_MOVES) {
         ocf_log(action->ocf, LOG_NOTICE, "closing for a move to " SITE_NODE);
         pooler_pause(action);
