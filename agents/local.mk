@@ -127,6 +127,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/node/halt.c agents/database/node/halt.h \
 	agents/database/kinds.def \
 	agents/database/node/leaving.c agents/database/node/leaving.h \
+	agents/database/node/moves.c agents/database/node/moves.h \
 	agents/database/rules/members.c agents/database/rules/members.h \
 	agents/database/param.def agents/database/param.h \
 	agents/database/flow/placement.c agents/database/flow/placement.h \

@@ -34,11 +34,14 @@ enum cib_answer cib_find(const char *xpath, uint64_t until_ms)
                until_ms);
 }
 
-void cib_delete(const char *xpath, uint64_t until_ms)
+bool cib_delete(const char *xpath, uint64_t until_ms)
 {
-    run((const char *const[]){"/usr/bin/env", "cibadmin", "--delete-all",
-                              "--force", "--xpath", xpath, NULL},
-        until_ms);
+    const enum cib_answer answer =
+        run((const char *const[]){"/usr/bin/env", "cibadmin", "--delete-all",
+                                  "--force", "--xpath", xpath, NULL},
+            until_ms);
+
+    return answer == CIB_FOUND || answer == CIB_MISSING;
 }
 
 /* crmadmin can spin if the DC changes, so `timeout` ends the whole pipeline. */

@@ -14,8 +14,8 @@ enum cib_answer {
 
 enum cib_answer cib_find(const char *xpath, uint64_t until_ms);
 
-/* Every element that matches. */
-void cib_delete(const char *xpath, uint64_t until_ms);
+/* Every element that matches. False: some may be left. */
+bool cib_delete(const char *xpath, uint64_t until_ms);
 
 /* Succeeds if Pacemaker has no transition in progress. Some versions of crmadmin print to standard error. */
 #define CIB_SETTLED_SCRIPT                                                     \

@@ -96,6 +96,32 @@ static const char *on_to_next_standby(void)
                : "a successor that hangs does not give way to the next";
 }
 
+/* The old primary has handed over, and its successor hangs or is gone. */
+static const char *target_fails(void)
+{
+    struct machine *target;
+
+    if (cluster.policy.acks + 2 > servers_count)
+        return NULL;
+    cluster.fencing = false;
+    primary->unwanted = true;
+    cluster_await(has_successor);
+    primary->unwanted = false;
+    /* The model has made a move without a handover. */
+    if (has_moved() || *record_successor(&cluster.record) == '\0' ||
+        record_awaits_lease(&cluster.record))
+        return NULL;
+    cluster.fencing = true;
+    target = node_named(record_successor(&cluster.record));
+    if (model_chance(2) == 0)
+        cluster_cut_power(target);
+    else
+        target->stalled = target->hangs = true;
+    return cluster_await(has_moved)
+               ? NULL
+               : "a move whose target fails waits for the fencing";
+}
+
 /* --- defects --- */
 
 static struct machine *next_node(void)
@@ -149,10 +175,10 @@ static const char *primary_refuses_clients(void)
 const char *half_faults_try(uint64_t number)
 {
     static const char *(*const situations[])(void) = {
-        all_but_one_stall,      all_stall,
-        back_to_primary,        on_to_next_standby,
-        one_standby_is_sound,   no_standby_is_sound,
-        primary_refuses_clients};
+        all_but_one_stall,       all_stall,
+        back_to_primary,         on_to_next_standby,
+        one_standby_is_sound,    no_standby_is_sound,
+        primary_refuses_clients, target_fails};
     size_t which = number % (sizeof situations / sizeof situations[0]);
 
     primary = cluster_promoted();

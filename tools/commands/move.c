@@ -6,6 +6,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "agents/database/flow/record_store.h"
+#include "lib/buf.h"
 #include "lib/ocf.h"
 #include "tools/facts/database.h"
 #include "tools/facts/group.h"
@@ -13,7 +15,17 @@
 #include "tools/facts/run.h"
 #include "tools/output/report.h"
 
-enum { XML_BYTES = 4096, ID_BYTES = 300, SPARE_S = 30 };
+enum {
+    XML_BYTES = 4096,
+    ID_BYTES = 300,
+    TOKEN_BYTES = 32,
+    STORE_MS = 3000,
+    EXPIRY_S = 30,
+    RENEW_MS = 10000
+};
+
+/* With the interval of a monitor, this makes EXPIRY_S. */
+#define LISTED_S "20"
 
 static const int endings[] = {SIGINT, SIGTERM, SIGHUP};
 
@@ -49,35 +61,128 @@ static int change(const char *how, const char *xml)
                     RUN_ASK_MS, NULL);
 }
 
-/* The role is the rule's: on the constraint, Pacemaker 2.1 ignores it if there is a rule. */
-static int constrain(const char *id, const json_t *resource, const char *node,
-                     uint64_t timeout_s, bool bans)
-{
-    time_t end = time(NULL) + (time_t)timeout_s + SPARE_S;
-    char xml[XML_BYTES], date[32];
+/* ---- the constraint ---- */
 
-    strftime(date, sizeof date, "%Y-%m-%d %H:%M:%SZ", gmtime(&end));
-    snprintf(xml, sizeof xml,
-             "<rsc_location id='%s' rsc='%s'>"
-             "<rule id='%s-rule' score='%sINFINITY' boolean-op='and'%s>"
-             "<expression id='%s-node' attribute='#uname' operation='eq' "
-             "value='%s'/>"
-             "<date_expression id='%s-end' operation='lt' end='%s'/>"
-             "</rule></rsc_location>",
-             id, tree_get_text(resource, "top"), id, bans ? "-" : "",
-             !bans && cluster_promoted_max(resource) > 0 ? " role='Promoted'"
-                                                         : "",
-             id, node, id, date);
-    return change("--create", xml);
+/* A process has one at a time. */
+static struct {
+    char token[TOKEN_BYTES];
+    const char *node;
+    struct record_store_conn store;
+    bool listed; /* in the replica group, so the agents remove it */
+    uint64_t dated_ms;
+} held;
+
+static bool list_constraint(void)
+{
+    struct record_store_conn *store = &held.store;
+
+    store->deadline_ms = ocf_now_ms() + STORE_MS;
+    return GROUP_QUERY(store, "SET", GROUP_KEY(store, MOVE_KEY, held.token),
+                       "1", "EX", LISTED_S) != NULL &&
+           GROUP_QUERY(store, "HSET", GROUP_KEY(store, MOVES_KEY, NULL),
+                       held.token, held.node) != NULL;
 }
 
-static int release(const char *id)
+static void add_expiry(struct buf *xml, uint64_t seconds)
+{
+    time_t end = time(NULL) + (time_t)seconds;
+    char date[32];
+
+    held.dated_ms = ocf_now_ms();
+    strftime(date, sizeof date, "%Y-%m-%d %H:%M:%SZ", gmtime(&end));
+    buf_printf(xml,
+               "<date_expression id='" MOVE_RULE
+               "-end' operation='lt' end='%s'/>",
+               held.token, date);
+}
+
+/* Neither way brings back a constraint that was removed. Returns move_is_interrupted. */
+static bool renew(void)
+{
+    struct buf xml = {0};
+
+    if (held.listed) {
+        list_constraint();
+    } else if (ocf_now_ms() - held.dated_ms >= RENEW_MS) {
+        add_expiry(&xml, EXPIRY_S);
+        change("--modify", buf_text(&xml));
+    }
+    buf_free(&xml);
+    return move_is_interrupted();
+}
+
+static void hold(const struct call *call, const json_t *resource,
+                 const char *node)
+{
+    const char *group = cluster_parameter(resource, "replica_group");
+
+    snprintf(held.token, sizeof held.token, "%d-%" PRIu64, (int)getpid(),
+             ocf_now_ms());
+    held.node = node;
+    record_store_open(&held.store, group, tree_get_text(resource, "name"), 0);
+    snprintf(held.store.path, sizeof held.store.path, "%s/%s.sock",
+             call->run_dir, group);
+    held.listed = cluster_is_database(resource) && list_constraint();
+}
+
+/* The role is the rule's: on the constraint, Pacemaker 2.1 ignores it if there is a rule. */
+static int constrain(const char *id, const json_t *resource, uint64_t timeout_s,
+                     bool bans)
+{
+    struct buf xml = {0};
+
+    buf_printf(&xml,
+               "<rsc_location id='%s' rsc='%s'>"
+               "<rule id='" MOVE_RULE "' score='%sINFINITY' boolean-op='and'%s>"
+               "<expression id='%s-node' attribute='#uname' operation='eq' "
+               "value='%s'/>",
+               id, tree_get_text(resource, "top"), held.token, bans ? "-" : "",
+               !bans && cluster_promoted_max(resource) > 0 ? " role='Promoted'"
+                                                           : "",
+               id, held.node);
+    /* Else Pacemaker would demote the primary for a target that has yet to start. */
+    if (!bans && cluster_is_database(resource))
+        buf_printf(&xml,
+                   "<expression id='%s-score' attribute='master-%s' "
+                   "operation='defined'/>",
+                   id, tree_get_text(resource, "name"));
+    add_expiry(&xml, EXPIRY_S + (held.listed ? timeout_s : 0));
+    buf_printf(&xml, "</rule></rsc_location>");
+    const int code = change("--create", buf_text(&xml));
+
+    buf_free(&xml);
+    return code;
+}
+
+static void remove_earlier(const char *id)
 {
     char xml[XML_BYTES];
 
     snprintf(xml, sizeof xml, "<rsc_location id='%s'/>", id);
-    return change("--delete", xml);
+    change("--delete", xml);
 }
+
+/* By its token: a later command may have replaced the constraint. */
+static bool release(void)
+{
+    struct record_store_conn *store = &held.store;
+    char xpath[XML_BYTES];
+
+    snprintf(xpath, sizeof xpath, MOVE_XPATH, held.token);
+    const int code = run_tool(
+        (const char *[]){"cibadmin", "--delete", "--xpath", xpath, NULL},
+        RUN_ASK_MS, NULL);
+    const bool gone = code == 0 || code == COMMAND_NO_SUCH;
+
+    store->deadline_ms = ocf_now_ms() + STORE_MS;
+    if (gone)
+        GROUP_ASK(store, "HDEL", GROUP_KEY(store, MOVES_KEY, NULL), held.token);
+    GROUP_ASK(store, "DEL", GROUP_KEY(store, MOVE_KEY, held.token));
+    record_store_close(store);
+    return gone;
+}
+
+/* ---- the move ---- */
 
 static bool is_there(const json_t *resource, const char *node, bool bans)
 {
@@ -95,28 +200,30 @@ static bool is_there(const json_t *resource, const char *node, bool bans)
 /* Until Pacemaker has nothing more to do. COMMAND_GOOD: the resource serves there then, or, if
  * `bans`, is stopped there. */
 static int settle(const json_t *resource, const char *node, uint64_t timeout_s,
-                  bool bans)
+                  bool bans, bool (*gives_up)(void))
 {
-    if (!idle_await(timeout_s * 1000, move_is_interrupted))
+    if (!idle_await(timeout_s * 1000, gives_up))
         return COMMAND_TIMEOUT;
     return is_there(resource, node, bans) ? COMMAND_GOOD : COMMAND_FAILED;
 }
 
 /* Sets *code as settle does under the constraint, and removes that. False: the constraint could
  * not be made or removed, and the error was printed. */
-static bool settle_constrained(const json_t *resource, const char *node,
-                               uint64_t timeout_s, bool bans, int *code)
+static bool settle_constrained(const struct call *call, const json_t *resource,
+                               const char *node, uint64_t timeout_s, bool bans,
+                               int *code)
 {
     char id[ID_BYTES];
 
     snprintf(id, sizeof id, MOVE_CONSTRAINT "%s",
              tree_get_text(resource, "name"));
     block_signals();
-    release(id); /* of a command that was killed */
-    int refused = constrain(id, resource, node, timeout_s, bans);
-    *code =
-        refused != 0 ? COMMAND_FAILED : settle(resource, node, timeout_s, bans);
-    bool released = release(id) == 0;
+    remove_earlier(id);
+    hold(call, resource, node);
+    int refused = constrain(id, resource, timeout_s, bans);
+    *code = refused != 0 ? COMMAND_FAILED
+                         : settle(resource, node, timeout_s, bans, renew);
+    bool released = release();
     if (refused != 0)
         command_error("Pacemaker rejected the constraint for the move: "
                       "cibadmin exited with %d",
@@ -128,11 +235,12 @@ static bool settle_constrained(const json_t *resource, const char *node,
     return refused == 0 && released;
 }
 
-int move_stop_once(const json_t *resource, const char *node, uint64_t timeout_s)
+int move_stop_once(const struct call *call, const json_t *resource,
+                   const char *node, uint64_t timeout_s)
 {
     int code;
 
-    if (!settle_constrained(resource, node, timeout_s, true, &code))
+    if (!settle_constrained(call, resource, node, timeout_s, true, &code))
         return COMMAND_FAILED;
     if (move_is_interrupted())
         return report_failure(COMMAND_FAILED,
@@ -211,11 +319,11 @@ int move_resource(const struct call *call, const json_t *resource,
     uint64_t deadline_ms = ocf_now_ms() + timeout_s * 1000;
     int code;
 
-    if (!settle_constrained(resource, node, timeout_s, false, &code))
+    if (!settle_constrained(call, resource, node, timeout_s, false, &code))
         return COMMAND_FAILED;
     bool arrived = code == COMMAND_GOOD;
     if (arrived)
-        code = settle(resource, node, timeout_s, false);
+        code = settle(resource, node, timeout_s, false, move_is_interrupted);
     if (code == COMMAND_GOOD && cluster_is_database(resource))
         return await_writes(call, name, node, deadline_ms);
     return code == COMMAND_GOOD

@@ -3,11 +3,13 @@
  * WHAT
  *   A constraint pulls the resource to the node. Pacemaker demotes and stops in the order of
  *   its constraints, so the agents drain as in any planned move. The constraint is removed
- *   when Pacemaker is done, when the time is over, and at SIGINT, SIGTERM and SIGHUP. In case
- *   this process is killed, the constraint also has an expiry date; the next move, or the command
- *   that doctor prints, then removes it.
+ *   when Pacemaker is done, when the time is over, and at SIGINT, SIGTERM and SIGHUP.
  *
- * INVARIANTS (tests/cluster/answers)
+ *   If this process dies or is suspended, the constraint ends within 30 s. That of a database is
+ *   removed by its agents (agents/database/node/moves.h); for older ones, it also has a late expiry date.
+ *   Any other has an early date, which this process renews.
+ *
+ * INVARIANTS (tests/cluster/answers, tests/cluster/dead-moves)
  *   Success means that the resource serves on that node without the constraint; for a
  *   database, that it is writable there.
  */
@@ -25,8 +27,8 @@ int move_resource(const struct call *call, const json_t *resource,
 
 /* Stops the instance on `node` by such a constraint. Pacemaker starts it again, because the
  * constraint is gone on return. */
-int move_stop_once(const json_t *resource, const char *node,
-                   uint64_t timeout_s);
+int move_stop_once(const struct call *call, const json_t *resource,
+                   const char *node, uint64_t timeout_s);
 
 /* After either of them, those signals stay blocked: whether one has arrived. */
 bool move_is_interrupted(void);

@@ -6,6 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "tools/commands/move.h"
 #include "tools/facts/advice.h"
 #include "tools/facts/database.h"
 #include "tools/facts/defects.h"
@@ -36,6 +37,26 @@ static bool lacks_address(const struct group *group)
     return wanted;
 }
 
+/* The constraint of a switchover or restart; or NULL. */
+static const json_t *find_move(const struct group *group)
+{
+    char id[512];
+
+    snprintf(id, sizeof id, MOVE_CONSTRAINT "%s",
+             tree_get_text(group->resource, "name"));
+    return tree_find(group->cluster, "locations", "id", id);
+}
+
+/* crm_mon names a ban by its rule, whose id has the same prefix. */
+static bool is_held_off(const struct group *group, const json_t *member)
+{
+    const char *id = tree_get_text(cluster_ban(group->cluster, group->resource,
+                                               tree_get_text(member, "node")),
+                                   "id");
+
+    return strstr(id, MOVE_CONSTRAINT) == id;
+}
+
 static const char *state_of(const struct group *group)
 {
     bool fault = tree_count(group->tree, "members", "sound") <
@@ -44,8 +65,8 @@ static const char *state_of(const struct group *group)
     fault |= tree_has(group->tree, "lost_slots");
     fault |= tree_has(group->tree, "site_warning");
     TREE_EACH (member, group->tree, "members")
-        fault |=
-            diagnose_is_fault(member) || defects_has(member, DEFECTS_DEGRADING);
+        fault |= diagnose_is_fault(member) || is_held_off(group, member) ||
+                 defects_has(member, DEFECTS_DEGRADING);
     fault |= json_is_false(json_object_get(group->tree, "redundant"));
     fault |= tree_has(group->tree, "fast_warning") &&
              database_unreported(group->tree) == 0;
@@ -70,6 +91,12 @@ void overview_add_state(const struct group *group)
                      "No address of the database %s runs on %s, so clients "
                      "reach it only by that node's own address.",
                      group->name, tree_get_text(group->primary, "node"));
+    if (find_move(group) != NULL)
+        cluster_note(group->cluster,
+                     "A switchover or restart of %s has a constraint. If that "
+                     "command has died, the constraint expires by itself. "
+                     "To remove it now: pcs constraint delete %s",
+                     group->name, tree_get_text(find_move(group), "id"));
     if (tree_get_flag(group->cluster, "needs_device"))
         cluster_note(group->cluster,
                      "The quorum device does not vote, so the loss of one node "

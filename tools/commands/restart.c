@@ -386,7 +386,8 @@ static int run_step(const struct restart *restart, size_t at)
         code = report_failure(COMMAND_FAILED, "interrupted");
     if (code == COMMAND_GOOD)
         code = tree_is(step, "action", "restart")
-                   ? move_stop_once(restart->resource, node, restart->timeout_s)
+                   ? move_stop_once(restart->call, restart->resource, node,
+                                    restart->timeout_s)
                    : move_resource(restart->call, restart->resource, node,
                                    restart->timeout_s);
     if (code == COMMAND_GOOD)
@@ -513,7 +514,7 @@ const struct command command_restart = {
         "has a known error, or too few standbys would remain. It stops at the "
         "first step that fails. It removes its constraint also then, and if "
         "you interrupt it. If the command is killed, the constraint expires "
-        "30 s after the timeout.\n\n"
+        "within 30 s.\n\n"
         "Exit status 107: the restart was refused. 124: a step was not done in "
         "time. 102: the cluster does not run on this node. 105: there is no "
         "such resource.",

@@ -317,7 +317,7 @@ const struct command command_switchover = {
                "the long statements that the move would end.\n\n"
                "It removes its constraint at the end, also if the move fails "
                "or you interrupt it. If the command is killed, the constraint "
-               "expires 30 s after the timeout.\n\n"
+               "expires within 30 s.\n\n"
                "Exit status 107: the move was refused. 124: Pacemaker was not "
                "done in time. 102: the cluster does not run on this node. 105: "
                "there is no such resource or node.",

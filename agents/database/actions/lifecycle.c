@@ -18,6 +18,7 @@
 #include "agents/database/node/events.h"
 #include "agents/database/node/halt.h"
 #include "agents/database/node/leaving.h"
+#include "agents/database/node/moves.h"
 #include "agents/database/node/pooler.h"
 #include "agents/database/node/role.h"
 #include "agents/database/node/turn.h"
@@ -230,6 +231,7 @@ static int start_server(struct action *action)
     if (known) {
         record_store_group.write_health(&action->store, action->self, NULL);
         details_withdraw(&action->store, action->self);
+        moves_review(action, true);
     }
     return action->kind->begin(action->failover.driver_context,
                                was_replaced(&record, action->self));
@@ -418,6 +420,7 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
     if (code == OCF_DEGRADED_PROMOTED && action.failover.resigns_term != 0)
         incident_keep_reason(ocf);
     contact_tend(&action);
+    moves_review(&action, false);
     action_end(&action);
     return code;
 }
@@ -538,6 +541,7 @@ int lifecycle_demote(struct ocf *ocf)
     else
         code = action_exit_code(&action,
                                 role_publish_health(&action, result, false));
+    moves_review(&action, true);
     action_end(&action);
     if (result == FAILOVER_BUSY)
         return stop_server(ocf);

@@ -388,6 +388,11 @@ static bool work(struct step *step, const struct record *record, bool promoted)
     /* Before the notes, which may wait for the group. */
     if (failover->out.writable)
         role_tell(action->ocf, ROLE_WRITABLE);
+    if (failover->mode.goes_ahead && failover->out.opened && record->ending &&
+        strcmp(record->primary, action->self) == 0)
+        ocf_log(
+            action->ocf, LOG_WARNING,
+            "the target of the switchover has failed: this node serves again");
     if (failover->mode.goes_ahead)
         events_note_promotion(action);
     if (failover->mode.goes_ahead && step->relieves)

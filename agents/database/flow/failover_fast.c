@@ -416,6 +416,55 @@ static int claim(struct failover *failover, struct record *record)
     return 0;
 }
 
+/* Whether this node has closed for a planned move, and its successor has not begun a term. */
+static bool has_handed_over(const struct failover *failover,
+                            const struct record *record)
+{
+    return record->ending && !record_awaits_lease(record) &&
+           strcmp(record->primary, failover->self) == 0 &&
+           !record_is_primary(record, failover->self) &&
+           failover_successor(failover, record) == FAILOVER_ANOTHER_NODE;
+}
+
+/* A closed port is no sign: a successor may restart its server. */
+static bool is_target_lost(struct failover *failover,
+                           const struct record *record)
+{
+    const struct failover_lease *lease = failover->mode.step;
+    const struct record_node *node =
+        record_get(record, record_successor(record));
+
+    return node == NULL || failover->policy.absent[node - record->nodes] ||
+           lease->is_stalled(lease->context, node->name) ||
+           failover->try_port(failover->online_context, node->name) ==
+               FAILOVER_PORT_SILENT;
+}
+
+/* Pacemaker would first wait for the fencing. The old primary has every write, so it takes the
+ * successor's place, which bars that node. Returns as `claim`. */
+static int abandon_move(struct failover *failover, struct record *record)
+{
+    const struct failover_lease *lease = failover->mode.step;
+    struct fitness_view view;
+
+    failover->out.in_doubt = true;
+    if (failover_read_view(failover, &view) != 0)
+        return 1;
+    if (has_handed_over(failover, &view.record) &&
+        can_open(&view.record, failover->self, &failover->policy) &&
+        is_target_lost(failover, &view.record) &&
+        lease->can_serve(lease->context, failover->self)) {
+        *record = view.record;
+        name_successor(record, failover->self);
+        const int rc = failover_write_record(failover, STATE_ON_UPDATE,
+                                             &view.record, record);
+
+        if (rc != EAGAIN)
+            return rc;
+    }
+    return failover_read_record(failover, record);
+}
+
 /* --- a successor --- */
 
 /* The move then continues as it does without a handover. The old primary's report may still
@@ -501,6 +550,9 @@ static enum failover_result tend_server(struct failover *failover,
                  failover_monitor_server(failover, &status) == 0 &&
                  status.writable;
     if (claims && claim(failover, &record) != 0)
+        return FAILOVER_UNKNOWN;
+    if (!promoted && has_handed_over(failover, &record) &&
+        abandon_move(failover, &record) != 0)
         return FAILOVER_UNKNOWN;
     /* The primary's clients wait for its order; and a standby must not wait for a silent source. */
     if (claims &&

@@ -18,6 +18,13 @@
 #define TRAITS_KEY "hotwarm:traits:%s"
 /* `hotwarm reinit`; until that node has acted on it (reinit.h), or for a day. */
 #define REINIT_KEY "hotwarm:reinit:%s:%s"
+/* `hotwarm switchover` and `restart` (node/moves.h). The first is a hash from a token to a node, while
+ * the constraint with that token exists. The second takes the token, and expires unless it is renewed. */
+#define MOVES_KEY "hotwarm:moves:%s"
+#define MOVE_KEY "hotwarm:move:%s:%s"
+/* The id of that constraint's rule, and the constraint. These take only the token. */
+#define MOVE_RULE "hotwarm-switchover-%s"
+#define MOVE_XPATH "//rsc_location[rule/@id='" MOVE_RULE "']"
 /* step: why the primary has no lease; "" if it has one. */
 #define RECORD_FALLBACK_KEY "hotwarm:fallback:%s"
 /* step: "1" if that standby would take a lease that ends, else "0". */

@@ -17,7 +17,12 @@
 #include "agents/database/pgsql/status.h"
 #include "lib/mem.h"
 
-enum { PAUSE_MS = 2, STANDBY_MS = 1000 };
+enum {
+    PAUSE_MS = 2,
+    SENDER_PAUSE_MS = 10,
+    STANDBY_MS = 1000,
+    SENDER_TIMEOUT_MS = 5000
+};
 
 enum { SHUT_DOWN = 1 };
 
@@ -141,6 +146,26 @@ bool pgsql_shutdown_close_early(void *context, struct position *last)
     return control.state == SHUT_DOWN;
 }
 
+/* A shutdown waits for a standby that has just died, until its WAL sender times out. This spends
+ * that time while the server still serves. */
+static void await_senders(struct pgsql_session *session)
+{
+    const uint64_t until_ms =
+        budget_within_ms(session->database, BUDGET_QUICK, SENDER_TIMEOUT_MS);
+
+    if (!pgsql_conn_query(session->conn,
+                          "SELECT pg_current_wal_flush_lsn() - '0/0' AS lsn"))
+        return;
+    const uint64_t lsn = pgsql_conn_number(session->conn, "lsn");
+
+    while (ocf_now_ms() < until_ms &&
+           PGSQL_CONN_HOLDS(session->conn,
+                            "EXISTS (%s AND state = 'streaming' AND write_lsn "
+                            "- '0/0' < %" PRIu64 ")",
+                            pgsql_session_node_senders(session), lsn))
+        poll(NULL, 0, SENDER_PAUSE_MS);
+}
+
 bool pgsql_shutdown_drain(void *context, const char *node)
 {
     struct pgsql_session *session = context;
@@ -150,6 +175,7 @@ bool pgsql_shutdown_drain(void *context, const char *node)
 
     if (!is_primary(session) || !pgsql_installation_is_tested(&session->paths))
         return false;
+    await_senders(session);
     standby = pgsql_session_connect_to(
         session, node, "database",
         budget_within_ms(session->database, BUDGET_WAIT, STANDBY_MS), why);
