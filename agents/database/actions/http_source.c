@@ -6,6 +6,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <syslog.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "agents/common/paths.h"
@@ -18,6 +19,7 @@
 
 enum {
     TICK_MS = 1000,
+    HUNG_TICKS = 5,
     GROUP_MS = 200,
     REBIND_MS = 20 /* a predecessor's child may still have the port */
 };
@@ -27,6 +29,8 @@ struct source {
     const char *self;
     int listener, link; /* -1: not open */
     pid_t child;
+    struct timespec used; /* its processor time */
+    unsigned still;       /* ticks since that has grown */
     struct http_facts facts;
     uint64_t began_ms, tick_ms, hosted_ms, stale_ms;
 };
@@ -173,6 +177,20 @@ static void end_child(struct source *source)
                                : strsignal(WTERMSIG(status)));
 }
 
+/* Its loop turns at least once a second. */
+static bool child_hangs(struct source *source)
+{
+    const struct timespec before = source->used;
+    clockid_t clock;
+
+    if (clock_getcpuclockid(source->child, &clock) != 0 ||
+        clock_gettime(clock, &source->used) != 0 ||
+        source->used.tv_sec != before.tv_sec ||
+        source->used.tv_nsec != before.tv_nsec)
+        source->still = 0;
+    return source->still++ == HUNG_TICKS;
+}
+
 static bool answer(struct source *source)
 {
     uint8_t question;
@@ -199,6 +217,8 @@ static bool tick(struct source *source)
         !http_check_is_current(source->ocf))
         return false;
     read_role(source);
+    if (source->link >= 0 && child_hangs(source))
+        end_child(source);
     if (source->listener < 0)
         open_port(source);
     if (source->link >= 0)
