@@ -311,5 +311,6 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
          .max = 3600000,
          .shortdesc = "How long a daemon may hang",
          .longdesc = "A daemon that gives no sign of life for this long is "
-                     "killed and reported to Pacemaker as failed."},
+                     "killed. In a hot group it is started again; in a warm "
+                     "group it is reported to Pacemaker as failed."},
 };
