@@ -191,6 +191,10 @@ static int run_notify(struct ocf *ocf)
         demotion_avert_restart(ocf, self);
     if (lifecycle_is_notice("post", "stop"))
         leaving_note(ocf, NULL);
+    /* It has no work. A step may be waiting for a lost successor, whose fencing waits for this. */
+    if (lifecycle_is_notice("post", "demote") && self != NULL &&
+        strcmp(node, self) != 0)
+        return OCF_SUCCESS;
     if (turn_await(ocf, TURN_ROUTINE))
         return lifecycle_notify(ocf);
     if (promotes_another)
