@@ -82,6 +82,7 @@ libadmin_a_SOURCES = \
 	tools/facts/replica.c tools/facts/replica.h \
 	tools/facts/lost_slots.c tools/facts/lost_slots.h \
 	tools/facts/reports.c tools/facts/reports.h \
+	tools/facts/retained.c tools/facts/retained.h \
 	tools/facts/idle.c tools/facts/idle.h \
 	tools/facts/run.c tools/facts/run.h \
 	tools/facts/sites.c tools/facts/sites.h \

@@ -9,6 +9,7 @@
 #include "tools/facts/defects.h"
 #include "tools/facts/lost_slots.h"
 #include "tools/facts/reports.h"
+#include "tools/facts/retained.h"
 #include "tools/facts/versions.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
@@ -122,6 +123,7 @@ static void print_members(const json_t *result)
         putchar('\n');
     TREE_EACH (member, result, "members")
         print_member(result, member);
+    retained_print(result);
     reports_print_kept(result);
     lost_slots_print(result, "! ");
     if (tree_count(result, "members", "pending_restart") > 0)

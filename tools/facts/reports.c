@@ -15,6 +15,7 @@
 #include "lib/mem.h"
 #include "tools/facts/defects.h"
 #include "tools/facts/lines.h"
+#include "tools/facts/retained.h"
 #include "tools/output/findings.h"
 #include "tools/output/text.h"
 
@@ -308,6 +309,9 @@ static void take_details(const struct group *group, json_t *member,
     }
     if (first_line(text, "lag_bytes", value))
         set_figure(member, "lag_bytes", strtoll(value, NULL, 10));
+    for (const char *rest = text; tree_is(member, "role", "promoted") &&
+                                  next_line(&rest, "retained", value);)
+        retained_take(group->tree, value);
     while (next_line(&text, "lag", value)) {
         /* What an earlier primary measured is out of date. */
         if (sscanf(value, "%1023s %" SCNd64 " %" SCNd64 " %" SCNd64, node,
@@ -350,6 +354,7 @@ void reports_take_defects(const struct group *group, const redisReply *reply)
 void reports_take(const struct group *group, const redisReply *reply)
 {
     json_object_clear(group->details);
+    json_object_del(group->tree, "absentees");
     TREE_EACH (member, group->tree, "members") {
         const char *details = reports_text(reply, member_at, REPORTS_DETAILS),
                    *settings = reports_text(reply, member_at, REPORTS_SETTINGS);

@@ -93,6 +93,9 @@ static void add_group(json_t *subjects, json_t *group)
         sound_voters +=
             tree_get_flag(member, "sound") && tree_get_flag(member, "voter");
     }
+    TREE_EACH (absentee, group, "absentees")
+        label(add_thing(subjects, SUBJECT_ABSENTEE, thing, absentee), "member",
+              tree_get_text(absentee, "name"));
     /* A promoted database may be read-only: only its record shows that. */
     if (tree_get_flag(group, "serving") &&
         json_is_false(json_object_get(group, "record_read")))

@@ -67,6 +67,15 @@ const struct family families[] = {
     {"database_defect", FAMILY_TEXT, SUBJECT_DEFECT, "effect",
      "A precondition that does not hold on that node."},
 
+    {"database_needs_copy", FAMILY_GAUGE, SUBJECT_ABSENTEE, "needs_copy",
+     "1 if the log that an absent member needs has been removed."},
+    {"database_kept_log_bytes", FAMILY_GAUGE, SUBJECT_ABSENTEE, "kept_bytes",
+     "The log that is kept for an absent member."},
+    {"database_log_room_bytes", FAMILY_GAUGE, SUBJECT_ABSENTEE, "room_bytes",
+     "How much more can be kept for it."},
+    {"database_log_room_seconds", FAMILY_GAUGE, SUBJECT_ABSENTEE, "room_ms",
+     "When that log begins to expire (MariaDB, MySQL)."},
+
     {"lag_entries", FAMILY_GAUGE, SUBJECT_PEER, "lag_entries",
      "Committed entries that a replica lacks."},
     {"lag_bytes", FAMILY_GAUGE, SUBJECT_PEER, "lag_bytes",

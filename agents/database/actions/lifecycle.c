@@ -20,6 +20,7 @@
 #include "agents/database/node/leaving.h"
 #include "agents/database/node/moves.h"
 #include "agents/database/node/pooler.h"
+#include "agents/database/node/retention.h"
 #include "agents/database/node/role.h"
 #include "agents/database/node/turn.h"
 #include "agents/database/report/details.h"
@@ -347,7 +348,9 @@ static void describe(struct action *action, const struct program_seen *program,
                               .server = program->pid};
 
     action->kind->lag(action->failover.driver_context, program->promoted, lags);
+    retention_tend(action, program->promoted, lags, &details.text);
     details_publish(&details, &action->failover, lags);
+    buf_free(&details.text);
     handback_answer(action);
 }
 

@@ -50,6 +50,8 @@
 /* events. */
 #define EVENTS_KEY "hotwarm:events:%s"
 #define HEARD_KEY "hotwarm:heard:%s"
+/* retention. */
+#define REACHED_KEY "hotwarm:reached:%s"
 /* probe; for a week. */
 #define INVENTORY_KEY "hotwarm:inventory:%s:%s"
 /* pooler. The third lasts until the pause has succeeded, or for two minutes. */

@@ -27,6 +27,7 @@
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/read_only.h"
 #include "agents/database/mysql/relay_log.h"
+#include "agents/database/mysql/retention.h"
 #include "agents/database/mysql/site.h"
 #include "agents/database/mysql/site_lag.h"
 #include "agents/database/mysql/source.h"
@@ -584,6 +585,7 @@ static int promote(void *context, uint64_t term)
 const struct driver mysql_driver = {.monitor = upkeep_and_report,
                                     .inspect = mysql_inspect,
                                     .describe = mysql_describe,
+                                    .retain = mysql_retention_measure,
                                     .note_site = mysql_site_note,
                                     .is_behind = mysql_kept_writes_is_behind,
                                     .measure = mysql_site_lag_measure,

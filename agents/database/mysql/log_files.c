@@ -24,6 +24,36 @@ bool mysql_log_files_list(struct mysql_conn *conn, struct argv *paths)
     return true;
 }
 
+struct stat mysql_log_files_stat(const struct ocf *ocf, const char *path)
+{
+    const struct smallfile_dir data = mysql_paths_data(ocf);
+    const int fd = mysql_paths_open(&data, path, O_RDONLY);
+    struct stat file = {0};
+
+    if (fd >= 0) {
+        fstat(fd, &file);
+        close(fd);
+    }
+    return file;
+}
+
+struct mysql_log_files_limits mysql_log_files_read_limits(
+    struct mysql_conn *conn)
+{
+    struct mysql_log_files_limits limits = {0};
+
+    limits.lasts_s = (time_t)mysql_conn_count(
+        conn, "SELECT ROUND(/*M!100601 @@binlog_expire_logs_seconds + 0 * */ "
+              "/*M! 86400 * @@expire_logs_days */ "
+              "/*!80000 @@binlog_expire_logs_seconds */ /*!80029 * "
+              "@@binlog_expire_logs_auto_purge */)");
+    /* Another name of max_binlog_total_size, which MariaDB has since 11.4. */
+    if (mysql_conn_exec(conn,
+                        "SHOW GLOBAL VARIABLES LIKE 'binlog_space_limit'"))
+        limits.bytes = mysql_conn_number(conn, "Value");
+    return limits;
+}
+
 bool mysql_log_files_map(const struct smallfile_dir *data, const char *name,
                          size_t least, struct mysql_binlog *log)
 {

@@ -2,12 +2,25 @@
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_LOG_FILES_H
 #define HOTWARM_AGENTS_DATABASE_MYSQL_LOG_FILES_H
 
+#include <sys/stat.h>
+
 #include "agents/database/mysql/binlog.h"
 #include "agents/database/mysql/conn.h"
 #include "agents/database/mysql/paths.h"
 
 /* Adds their paths, the oldest first. False: see mysql_conn_error. */
 bool mysql_log_files_list(struct mysql_conn *conn, struct argv *paths);
+
+/* All zero if it cannot be read. */
+struct stat mysql_log_files_stat(const struct ocf *ocf, const char *path);
+
+/* The server's limits for their age and their total size; 0: none. */
+struct mysql_log_files_limits {
+    time_t lasts_s;
+    uint64_t bytes;
+};
+struct mysql_log_files_limits mysql_log_files_read_limits(
+    struct mysql_conn *conn);
 
 /* Opens a file as the directory's user, for a scan. False, with errno: also if it has only `least` bytes. */
 bool mysql_log_files_map(const struct smallfile_dir *data, const char *name,

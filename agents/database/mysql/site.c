@@ -1,9 +1,6 @@
 #include "agents/database/mysql/site.h"
 
-#include <fcntl.h>
-#include <sys/stat.h>
 #include <syslog.h>
-#include <unistd.h>
 
 #include "agents/database/mysql/account.h"
 #include "agents/database/mysql/clients.h"
@@ -82,45 +79,26 @@ void mysql_site_tend_relay(const struct ocf *ocf, bool turned_away,
 
 /* --- the primary --- */
 
-/* All zero if it cannot be read. */
-static struct stat look_at(const struct ocf *ocf, const char *path)
-{
-    const struct smallfile_dir data = mysql_paths_data(ocf);
-    const int fd = mysql_paths_open(&data, path, O_RDONLY);
-    struct stat file = {0};
-
-    if (fd >= 0) {
-        fstat(fd, &file);
-        close(fd);
-    }
-    return file;
-}
-
 /* How many of the oldest logs were beyond the server's limits at the last rotation. The log that was
  * closed then does not count, because even a quick relay still needed it. */
 static size_t count_overdue(const struct ocf *ocf, struct mysql_conn *conn,
                             const struct argv *files)
 {
-    const struct stat closed = look_at(ocf, files->words[files->count - 2]);
-    const time_t lasts_s = (time_t)mysql_conn_count(
-        conn, "SELECT ROUND(/*M!100601 @@binlog_expire_logs_seconds + 0 * */ "
-              "/*M! 86400 * @@expire_logs_days */ "
-              "/*!80000 @@binlog_expire_logs_seconds */ /*!80029 * "
-              "@@binlog_expire_logs_auto_purge */)");
-    uint64_t bytes = (uint64_t)closed.st_size, limit = 0;
+    const struct stat closed =
+        mysql_log_files_stat(ocf, files->words[files->count - 2]);
+    const struct mysql_log_files_limits limits =
+        mysql_log_files_read_limits(conn);
+    uint64_t bytes = (uint64_t)closed.st_size;
     size_t count = files->count - 2;
 
-    /* Another name of max_binlog_total_size, which MariaDB has since 11.4. */
-    if (mysql_conn_exec(conn,
-                        "SHOW GLOBAL VARIABLES LIKE 'binlog_space_limit'"))
-        limit = mysql_conn_number(conn, "Value");
     for (; count > 0; count--) {
-        const struct stat file = look_at(ocf, files->words[count - 1]);
+        const struct stat file =
+            mysql_log_files_stat(ocf, files->words[count - 1]);
 
         bytes += (uint64_t)file.st_size;
-        if ((limit > 0 && bytes > limit) ||
-            (lasts_s > 0 && file.st_mtime > 0 &&
-             file.st_mtime + lasts_s < closed.st_mtime))
+        if ((limits.bytes > 0 && bytes > limits.bytes) ||
+            (limits.lasts_s > 0 && file.st_mtime > 0 &&
+             file.st_mtime + limits.lasts_s < closed.st_mtime))
             break;
     }
     return count;

@@ -36,6 +36,8 @@ enum { CHECK_MS = 5000, FILE_BYTES = 4 * PGSQL_PATHS_CONF_BYTES };
     "(name) * FROM l, texticlike(sourcefile, '%%/" PGSQL_PATHS_AUTO_CONF       \
     "') auto WHERE " PGSQL_PATHS_NOT_REPEATED " AND name !~ "                  \
     "'^(hotwarm[.]|primary_conninfo|restore_command|synchronous_standby)' "    \
+    "AND NOT (auto AND name = 'wal_keep_size' AND coalesce(current_setting("   \
+    "'hotwarm.saved_wal_keep_size', true), '') <> '') "                        \
     "AND NOT (auto AND name ~ '^(primary_slot|synchronized_standby|"           \
     "wal_receiver_timeout|wal_init_zero)') ORDER BY name, seqno DESC) last"
 

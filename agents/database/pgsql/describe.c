@@ -79,8 +79,8 @@ static const char *const site_settings[] = {"max_connections",
 
 /* Reading pg_file_settings makes this backend set pending_restart, also without a reload. It
  * does that even for what the command line overrides. Of those, only the limits that the start
- * has raised can still take effect. The agent's least max_wal_senders, its default wal_keep_size
- * and its synchronous_commit hide a later value in the files from the server.
+ * has raised can still take effect. The agent's least max_wal_senders, its synchronous_commit
+ * and an older agent's wal_keep_size hide a later value in the files from the server.
  *
  * `configured` is the value of the options or else the files, as it is spelled there. */
 static const char all_settings[] =
@@ -93,6 +93,9 @@ static const char all_settings[] =
     "coalesce(given, boot_val) AS configured, passed_limit::int, "
     "(vartype <> 'string')::int AS plain, (source IN ('client', 'session', "
     "'user', 'database', 'database user'))::int AS session, "
+    "(name = 'wal_keep_size' AND "
+    "current_setting('hotwarm.saved_wal_keep_size', true) <> '')::int AS "
+    "overridden, "
     "(pending_restart AND (source NOT IN ('command line', 'override') "
     "OR passed_limit) OR name = 'max_wal_senders' AND setting = '20' "
     "AND given ~ '^(2[1-9]|[3-9][0-9]|[0-9]{3,})$' "
@@ -165,7 +168,8 @@ static void add_setting(const struct pgsql_session *session, bool held,
         settings_add_pending(settings, name);
     if (settings_match(site_settings, name))
         settings_add_as_primary(settings, name, as_primary);
-    if (!of_session && !settings_match(own_settings, name))
+    if (!of_session && pgsql_conn_number(conn, "overridden") == 0 &&
+        !settings_match(own_settings, name))
         settings_add(settings, name, pgsql_conn_text(conn, "value"),
                      pgsql_conn_number(conn, "plain") == 1 ||
                          settings_match(plain_settings, name));

@@ -8,6 +8,7 @@
 #include "agents/database/pgsql/promote.h"
 #include "agents/database/pgsql/rebuild.h"
 #include "agents/database/pgsql/receiver.h"
+#include "agents/database/pgsql/retention.h"
 #include "agents/database/pgsql/shutdown.h"
 #include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/sync.h"
@@ -16,6 +17,7 @@
 const struct driver pgsql_driver = {.monitor = pgsql_upkeep_and_report,
                                     .inspect = pgsql_inspect,
                                     .describe = pgsql_describe,
+                                    .retain = pgsql_retention_tend,
                                     .demote = pgsql_demote,
                                     .stop_receiving =
                                         pgsql_backlog_stop_receiving,

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 
 #include "agents/common/as_user.h"
 
@@ -89,6 +90,29 @@ static void read_wal(const struct pgsql_paths *paths, struct wal *wal)
             wal->oldest = number;
     }
     closedir(directory);
+}
+
+bool pgsql_full_disk_measure(const struct pgsql_paths *paths,
+                             struct pgsql_full_disk_wal *result)
+{
+    char path[PATH_BYTES];
+    struct statvfs disk = {0};
+    struct wal wal = {0};
+    struct as_user user;
+
+    snprintf(path, sizeof path, "%s/pg_wal", paths->data);
+    if (as_user_begin(&user, paths->dir.uid, paths->dir.gid) == 0 &&
+        statvfs(path, &disk) == 0)
+        read_wal(paths, &wal);
+    as_user_end(&user);
+    if (wal.count == 0)
+        return false;
+    *result = (struct pgsql_full_disk_wal){
+        .oldest = wal.oldest * wal.segment_bytes,
+        .bytes = (int64_t)(wal.count * wal.segment_bytes),
+        .free_bytes = (int64_t)disk.f_bavail * (int64_t)disk.f_frsize,
+        .disk_bytes = (int64_t)disk.f_blocks * (int64_t)disk.f_frsize};
+    return true;
 }
 
 /* 0 if the slot retains nothing. The anchor is a duplicate of another slot. */

@@ -18,6 +18,16 @@
 #include "agents/database/pgsql/paths.h"
 #include "agents/database/support/disk.h"
 
+struct pgsql_full_disk_wal {
+    uint64_t oldest;                /* the LSN at which its segments begin */
+    int64_t bytes;                  /* of all segments, also spare ones */
+    int64_t free_bytes, disk_bytes; /* of its file system */
+};
+
+/* False: pg_wal cannot be read. */
+bool pgsql_full_disk_measure(const struct pgsql_paths *paths,
+                             struct pgsql_full_disk_wal *result);
+
 /* False, with "", if neither disk is full. */
 bool pgsql_full_disk_describe(const struct pgsql_paths *paths,
                               char text[DISK_TEXT_BYTES]);

@@ -8,6 +8,7 @@
 #include "agents/common/launch.h"
 #include "agents/common/paths.h"
 #include "agents/database/pgsql/param.h"
+#include "agents/database/pgsql/retention.h"
 #include "agents/database/pgsql/session.h"
 #include "agents/database/pgsql/slot_frozen.h"
 #include "agents/database/pgsql/standby_settings.h"
@@ -20,7 +21,7 @@ enum { PAUSE_MS = 100, ARCHIVE_MS = 10000, ASK_MS = 10000 };
 /* Those on the command line that are not carried over. */
 #define OWN_SETTINGS                                                           \
     "^((config|hba|promote_trigger)_file|data_directory|cluster_name|"         \
-    "restart_after_crash|wal_log_hints|wal_recycle|"                           \
+    "restart_after_crash|wal_log_hints|wal_recycle|wal_keep_size|"             \
     "track_activities|allow_alter_system|recovery_init_sync_method|"           \
     "wal_receiver_status_interval|wal_retrieve_retry_interval)$"
 
@@ -96,8 +97,10 @@ static int write_settings(struct pgsql_session *session,
     const struct ocf *ocf = session->ocf;
     char conninfo[PGSQL_SESSION_CONNINFO_BYTES] = "";
     struct buf text = {0};
+    int64_t keep_mb;
 
-    if (!pgsql_conn_query(
+    if (!pgsql_retention_end(session, &keep_mb) ||
+        !pgsql_conn_query(
             session->conn,
             "SELECT string_agg(name || ' ' || reset_val, chr(10)) AS lines "
             "FROM pg_settings WHERE source = 'command line' AND "
@@ -118,6 +121,7 @@ static int write_settings(struct pgsql_session *session,
     buf_printf(&text, "%s\nsynchronous_standby_names\nprimary_conninfo %s\n",
                pgsql_conn_text(session->conn, "lines"), conninfo);
     explicit_bzero(conninfo, sizeof conninfo);
+    buf_printf(&text, "wal_keep_size %" PRId64 "\n", keep_mb);
     if (ocf_given(ocf, PGSQL_RESTORE))
         buf_printf(&text, "restore_command %s\n", ocf_text(ocf, PGSQL_RESTORE));
     return write_input(&session->paths, PGSQL_FILE("plain.conf"), &text);

@@ -2,7 +2,7 @@
  *
  * WHAT
  *   The relay streams under the name PGSQL_SITE_NAME, which no node can have. So it is never in
- *   synchronous_standby_names. It uses no slot, and so holds back no WAL at the other site.
+ *   synchronous_standby_names. It uses no slot: see retention.h.
  *
  *   Two promotions can give their timelines the same number. A WAL receiver reconnects by itself, and would
  *   write the second one over the first. So it connects through LINK_TO_ADMITTED, which leads to a new

@@ -1,5 +1,6 @@
 #include "agents/database/pgsql/standby_settings.h"
 
+#include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -35,7 +36,7 @@ static bool apply(struct pgsql_session *session, const struct setting *setting,
     struct pgsql_conn *conn = session->conn;
     const char *name = setting->name;
     char theirs[VALUE_BYTES];
-    bool saved, ours, good;
+    bool saved, same, ours, good;
 
     /* After a syntax error in postgresql.conf, the server does not read this file. */
     if (!pgsql_conn_query(
@@ -51,13 +52,16 @@ static bool apply(struct pgsql_session *session, const struct setting *setting,
         pgsql_conn_number(conn, "lines") == 0)
         return false;
     saved = *pgsql_conn_text(conn, "saved") != '\0';
-    ours = saved && strcmp(pgsql_conn_text(conn, "last"), setting->value) == 0;
-    if (pgsql_conn_number(conn, "older") == 0 && (overrides ? ours : !saved))
+    same = saved && strcmp(pgsql_conn_text(conn, "last"), setting->value) == 0;
+    ours = same || (saved && *setting->value == '+' &&
+                    *pgsql_conn_text(conn, "last") == '+');
+    if (pgsql_conn_number(conn, "older") == 0 && (overrides ? same : !saved))
         return false;
     snprintf(theirs, sizeof theirs, "%s",
              pgsql_conn_text(conn, ours ? "saved" : "last"));
     if (overrides)
-        good = alter(conn, "hotwarm.saved_", name, theirs) &&
+        good = (strcmp(theirs, pgsql_conn_text(conn, "saved")) == 0 ||
+                alter(conn, "hotwarm.saved_", name, theirs)) &&
                alter(conn, "", name, setting->value);
     else
         good = alter(conn, "", name,
@@ -79,6 +83,15 @@ bool pgsql_standby_settings_apply(struct pgsql_session *session, bool standby)
     bool changed = apply(session, &zeros, false);
 
     return apply(session, &timeout, standby) || changed;
+}
+
+bool pgsql_standby_settings_keep_wal(struct pgsql_session *session, int64_t mb)
+{
+    char value[VALUE_BYTES];
+
+    snprintf(value, sizeof value, "+%" PRId64 "MB", mb);
+    return apply(session, &(struct setting){"wal_keep_size", value, ""},
+                 mb >= 0);
 }
 
 bool pgsql_standby_settings_are_outgrown(const struct pgsql_session *session)

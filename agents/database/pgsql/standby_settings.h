@@ -1,10 +1,11 @@
-/* standby_settings: the settings that the agent overrides only while a server is a standby.
+/* standby_settings: the settings that the agent overrides for a while, most of them on a standby.
  *
  * WHAT
  *      wal_receiver_timeout = 10s   detects a dead primary. On a primary it would apply to
  *                                   subscriptions
  *      wal_init_zero = off          while it joins a new primary, whose commits would wait until
  *                                   the first segment of the timeline is filled with zeros
+ *      wal_keep_size = +2048MB      in any role: retention.h. The sign marks the value as the agent's
  *
  *   ALTER SYSTEM makes every change. While NAME is overridden, hotwarm.saved_NAME has the value
  *   that the administrator gave it with ALTER SYSTEM, or "default". Both are in one file, so they
@@ -37,6 +38,9 @@ void pgsql_standby_settings_join(struct pgsql_session *session);
 /* For a monitor, because each change flushes ten times, and clients wait during a change of roles.
  * True: the server must reload. A failure is logged, and the next call completes the change. */
 bool pgsql_standby_settings_apply(struct pgsql_session *session, bool standby);
+
+/* The same for wal_keep_size. A negative `mb` ends the override. */
+bool pgsql_standby_settings_keep_wal(struct pgsql_session *session, int64_t mb);
 
 /* For a standby whose replay is paused: whether its primary has higher limits. Resuming the
  * replay would then shut the server down. */

@@ -234,7 +234,6 @@ void details_publish(struct details *details, const struct failover *failover,
                         buf_text(&details->text));
     details->settings = NULL;
     settings_free(&settings);
-    buf_free(&details->text);
 }
 
 void details_withdraw(struct record_store_conn *store, const char *node)

@@ -23,6 +23,7 @@
  *      connections 140 151         in use, and allowed
  *      lag node2 1024 -1 3         bytes, transactions, ms, as in lib/tally.h
  *      lag_bytes 1024              of this standby
+ *      retained 4096 8192 -2 node3              node/retention.h
  *      statement 17|93|ALTER TABLE|app|shop     id, seconds, kind, user, database; "|" is a tab
  *
  *   Every DETAILS_SETTINGS_MS it also reads the server's settings (settings.h), and writes
@@ -72,7 +73,7 @@ void details_add(struct details *details, const char *name, const char *value);
 void details_add_statement(struct details *details,
                            const struct details_statement *statement);
 
-/* Asks the driver, and writes the keys. The caller sets the fields up to `server`. */
+/* Asks the driver, and writes the keys. The caller sets the fields up to `server`, and frees `text`. */
 void details_publish(struct details *details, const struct failover *failover,
                      const struct tally_lags *lags);
 

@@ -1,0 +1,210 @@
+#include "agents/database/pgsql/retention.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <syslog.h>
+
+#include "agents/database/pgsql/config.h"
+#include "agents/database/pgsql/full_disk.h"
+#include "agents/database/pgsql/standby_settings.h"
+
+enum {
+    MB = 1 << 20,
+    DEFAULT_MB = 1024, /* as in `hotwarm-postgresql run` */
+    /* Or a tenth of the disk. The precondition disk-space then still holds. */
+    RESERVE_MB = 10 * 1024,
+    LAG_FACTOR = 8,
+    WAIT_MS = 5000
+};
+
+/* Sizes are in MB. */
+struct limits {
+    int64_t now, configured, least, most;
+    bool fixed, overridden;
+    bool unread; /* the files have a syntax error */
+    struct pgsql_full_disk_wal wal;
+};
+
+/* --- the limits --- */
+
+/* `theirs` is the administrator's value, as it is spelled in the files. */
+static const char settings[] =
+    "SELECT setting AS now, (source = 'command line')::int AS fixed, "
+    "current_setting('hotwarm.saved_wal_keep_size', true) AS saved, "
+    "current_setting('max_wal_size') AS cycle, "
+    "current_setting('max_slot_wal_keep_size') AS cap, f.* FROM "
+    "pg_show_all_settings(), (SELECT count(*) FILTER (WHERE sourcefile LIKE "
+    "'%/" PGSQL_PATHS_AUTO_CONF "') AS lines, (array_agg(setting ORDER BY "
+    "sourcefile LIKE '%/" PGSQL_PATHS_AUTO_CONF "' DESC, name ~ '^hotwarm', "
+    "seqno DESC) FILTER (WHERE lower(name) IN ('wal_keep_size', "
+    "'hotwarm.saved_wal_keep_size') AND setting !~ '^([+]|default)' "
+    "AND " PGSQL_PATHS_NOT_REPEATED "))[1] AS theirs FROM "
+    "pg_show_all_file_settings()) f WHERE name = 'wal_keep_size'";
+
+static int64_t read_mb(const struct pgsql_conn *conn, const char *column)
+{
+    static const char units[] = "BkMGT";
+    char *rest;
+    double size = strtod(pgsql_conn_text(conn, column), &rest) / MB;
+    const char *unit = strpbrk(rest, units);
+
+    for (size_t i = 0; units[i] != (unit != NULL ? *unit : 'M'); i++)
+        size *= 1024;
+    return size >= 0 && size <= INT32_MAX ? (int64_t)size : -1;
+}
+
+/* Free space changes all the time, and the setting should not. */
+static int64_t steady(int64_t bound, int64_t now)
+{
+    return now <= bound && now >= bound - bound / 8 ? now : bound - bound / 16;
+}
+
+static bool read_limits(const struct pgsql_session *session,
+                        struct limits *limits)
+{
+    struct pgsql_conn *conn = session->conn;
+    const struct pgsql_full_disk_wal *wal = &limits->wal;
+
+    if (!pgsql_full_disk_measure(&session->paths, &limits->wal) ||
+        !pgsql_conn_query(conn, "%s", settings))
+        return false;
+    limits->now = read_mb(conn, "now");
+    limits->fixed = pgsql_conn_number(conn, "fixed") == 1;
+    limits->overridden = *pgsql_conn_text(conn, "saved") != '\0';
+    limits->unread = pgsql_conn_number(conn, "lines") == 0;
+    const char *column = !limits->unread      ? "theirs"
+                         : limits->overridden ? "saved"
+                                              : "now";
+    const int64_t theirs = read_mb(conn, column), cap = read_mb(conn, "cap");
+    const int64_t space = (wal->free_bytes + wal->bytes) / MB;
+    const int64_t spare = space - read_mb(conn, "cycle") -
+                          MIN(wal->disk_bytes / MB / 10, RESERVE_MB);
+
+    limits->configured =
+        *pgsql_conn_text(conn, column) != '\0' ? theirs : DEFAULT_MB;
+    limits->least =
+        theirs > 0 ? theirs : MIN(DEFAULT_MB, steady(space / 4, limits->now));
+    limits->most =
+        MIN(steady(spare / 2, limits->now), cap >= 0 ? cap : INT32_MAX);
+    limits->most = MAX(limits->most, limits->least);
+    if (limits->fixed)
+        limits->configured = limits->least = limits->most = limits->now;
+    return true;
+}
+
+/* --- the members --- */
+
+/* A rewind needs the source's WAL from the fork. It has the earlier WAL itself. */
+static int64_t measure(const struct position *own,
+                       const struct position *theirs, uint64_t oldest)
+{
+    for (size_t i = 0; i < own->count; i++) {
+        const struct position_part *part =
+            position_find(theirs, own->parts[i].author);
+
+        if (part == NULL)
+            continue;
+        const uint64_t from = MIN(part->last, own->parts[i].last);
+
+        return from < oldest ? RETENTION_GONE
+                             : (int64_t)(MAX(own->parts[0].last, from) - from);
+    }
+    return theirs->count > 0 ? RETENTION_GONE : RETENTION_UNKNOWN;
+}
+
+static int64_t need_of(const struct retention_member *member,
+                       const struct limits *limits)
+{
+    const int64_t ample = LAG_FACTOR * (member->kept / MB);
+
+    if (member->presence == RETENTION_AWAY && member->kept < 0)
+        return 0;
+    if (member->presence != RETENTION_FOLLOWS)
+        return limits->most;
+    return limits->now >= ample / 2 && limits->now <= ample * 4 ? limits->now
+                                                                : ample;
+}
+
+static int64_t choose(const struct retention *retention,
+                      const struct limits *limits)
+{
+    int64_t mb = retention->known ? 0 : limits->now;
+
+    for (size_t i = 0; i < retention->count; i++)
+        mb = MAX(mb, need_of(&retention->members[i], limits));
+    return MAX(limits->least, MIN(mb, limits->most));
+}
+
+/* --- the setting --- */
+
+/* Only a checkpoint removes WAL. It goes on without this connection. */
+static void free_space(const struct pgsql_session *session)
+{
+    char why[PGSQL_CONN_WHY_BYTES];
+    struct pgsql_conn *conn = pgsql_session_connect(session, "postgres", why);
+
+    if (conn != NULL)
+        pgsql_conn_send(conn, "CHECKPOINT");
+    pgsql_conn_close(conn);
+}
+
+static void change(struct pgsql_session *session, struct limits *limits,
+                   int64_t mb)
+{
+    const bool overrides = mb != limits->configured;
+    const int64_t before = limits->now;
+
+    /* An earlier monitor may have ended before its reload. */
+    if (!pgsql_standby_settings_keep_wal(session, overrides ? mb : -1) &&
+        (overrides ? mb == before : !limits->overridden))
+        return;
+    if (!pgsql_session_reload(session) || !read_limits(session, limits) ||
+        limits->now == before)
+        return;
+    ocf_log(session->ocf, LOG_INFO,
+            "keeping up to %" PRId64 " MB of WAL for other members",
+            limits->now);
+    if (limits->now < before && limits->wal.free_bytes < limits->wal.bytes / 2)
+        free_space(session);
+}
+
+void pgsql_retention_tend(void *context, struct retention *retention)
+{
+    struct pgsql_session *session = context;
+    struct limits limits;
+
+    if (session->conn == NULL)
+        return;
+    pgsql_conn_set_deadline(
+        session->conn,
+        budget_within_ms(session->database, BUDGET_WAIT, WAIT_MS));
+    if (!read_limits(session, &limits))
+        return;
+    for (size_t i = 0; i < retention->count; i++)
+        retention->members[i].kept = measure(
+            retention->own, &retention->members[i].position, limits.wal.oldest);
+    if (limits.unread && choose(retention, &limits) != limits.now &&
+        pgsql_config_prepare_reload(&session->paths, session->conn))
+        read_limits(session, &limits);
+    if (!limits.unread)
+        change(session, &limits, choose(retention, &limits));
+    for (size_t i = 0; i < retention->count; i++) {
+        struct retention_member *member = &retention->members[i];
+
+        if (member->kept >= 0)
+            member->room_bytes = MAX(0, limits.now * MB - member->kept);
+    }
+}
+
+bool pgsql_retention_end(struct pgsql_session *session, int64_t *mb)
+{
+    struct limits limits;
+
+    pgsql_standby_settings_keep_wal(session, -1);
+    if (!read_limits(session, &limits))
+        return false;
+    *mb = limits.least;
+    return true;
+}
