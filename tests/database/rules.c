@@ -283,6 +283,36 @@ static const char *slow_copy(void)
                                       : NULL;
 }
 
+static bool is_standby_idle(void)
+{
+    return standby->job == JOB_NONE;
+}
+
+/* A full copy is the last resort. A standby's agent misses a move, and its server gets the next term's
+ * writes through the old primary. */
+static const char *cascade(void)
+{
+    struct database_server *server = standby->server;
+    bool diverged = false;
+
+    if (servers_count < 3 || !can_spare_a_node() || servers_kind->in_place)
+        return NULL;
+    cluster_await(is_standby_idle);
+    server->refuses = standby->unwanted = primary->unwanted = true;
+    cluster_steps(LONG / 2);
+    server->refuses = false;
+    for (int i = 0; i < LONG / 8; i++) {
+        cluster_steps(1);
+        diverged =
+            diverged || record_get(&cluster.record, server->name)->diverged;
+    }
+    cluster_end_faults();
+    return diverged
+               ? "a standby that has missed a move counts as diverged"
+               : ends_well(
+                     "a standby that has missed a move does not come back");
+}
+
 /* A server that answers is alive. */
 static const char *refuse_questions(void)
 {
@@ -294,7 +324,8 @@ static const char *refuse_questions(void)
     node->server->refuses = false;
     if (node->failed != failed || !primary->promoted)
         return "a server that refuses questions is ended";
-    return ends_well("a server that answers again is not used");
+    return cluster_becomes_well() ? cascade()
+                                  : "a server that answers again is not used";
 }
 
 static bool is_alone(void)

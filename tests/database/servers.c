@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agents/database/flow/failover.h"
+#include "tests/database/cluster.h"
 
 struct database_server servers[NODES];
 unsigned servers_count;
@@ -382,7 +383,7 @@ static void keep_only(struct database_server *server, size_t writes)
 {
     server->len = server->got = server->synced = writes;
     server->oldest = 0;
-    server->torn = server->unverified = false;
+    server->torn = server->unverified = server->fresh = false;
     server->copying = COPY_NONE;
 }
 
@@ -625,7 +626,7 @@ static int follow(void *context, const char *name)
     take_writes(server);
     server->source = servers_find(name);
     servers[server->source].acked[server - servers] = 0;
-    server->torn = server->replaces = false;
+    server->torn = server->replaces = server->fresh = false;
     server->copying = COPY_NONE;
     model_others();
     return 0;
@@ -683,7 +684,7 @@ static int swap(struct database_server *server)
         return 1;
     forget(server);
     take_copy(server);
-    server->unread = true;
+    server->unread = server->fresh = true;
     return read_copy(server);
 }
 
@@ -721,7 +722,7 @@ static int rebuild(void *context, const char *name,
         return 1;
     if (servers_kind->in_place)
         return replace(server, donor);
-    if (server->unread)
+    if (server->unread || server->fresh)
         return read_copy(server);
     if (server->copying == COPY_DONE)
         return swap(server);
@@ -734,6 +735,18 @@ static int rebuild(void *context, const char *name,
     if (servers_kind->asks)
         snprintf(ticket, RECORD_TICKET_BYTES, "%u", server->ticket);
     return EINPROGRESS;
+}
+
+static void forget_copy(void *context)
+{
+    struct database_server *server = context;
+    const struct record_node *own = record_get(&cluster.record, server->name);
+    const struct position position = position_after(server, server->len);
+
+    if (server->fresh && own->copies > 0 &&
+        position_compare(&own->position, &position) != POSITION_SAME)
+        breaks("a copy is forgotten before it is recorded");
+    server->fresh = false;
 }
 
 static int give(void *context, const char *name, const char *ticket)
@@ -786,7 +799,7 @@ static int open_server(void *context, uint64_t term)
     model_say("%s opens in term %u with %u acks", server->name, (unsigned)term,
               server->acks);
     take_writes(server);
-    server->torn = server->unverified = false;
+    server->torn = server->unverified = server->fresh = false;
     server->copying = COPY_NONE;
     server->author = (unsigned)term;
     check_open(server);
@@ -813,6 +826,7 @@ struct driver servers_table = {.monitor = look,
                                .follow_successor = follow_successor,
                                .fetch = fetch,
                                .rebuild = rebuild,
+                               .forget_copy = forget_copy,
                                .send_copy = give,
                                .set_sync = require,
                                .promote = open_server};

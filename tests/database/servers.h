@@ -76,6 +76,7 @@ struct database_server {
     int donor;
     unsigned ticket, parts;
     unsigned taken; /* copies that have replaced its data */
+    bool fresh;     /* the last one may not be in the record yet */
     bool replaces;  /* in_place: nobody can say what the data are */
     bool
         unread; /* they are another one's, and the server does not know which */

@@ -19,6 +19,17 @@ static bool has_diverged(const struct record *record, uint64_t term,
            !position_has(&record->base, position);
 }
 
+/* A standby that was left behind goes on replicating from the old primary. When that follows the new one, the
+ * standby gets this term's writes without having joined. */
+static bool has_node_diverged(const struct record *record,
+                              const struct record_node *node,
+                              const struct position *position)
+{
+    return has_diverged(record, node->term, position) &&
+           !(node->unbroken == record->term &&
+             position_has(position, &record->base));
+}
+
 /* The donor may have been replaced as primary since the copy began, and the copy may have begun
  * again. If it has a write of this term, it comes from this term's primary. */
 static bool has_copy_diverged(const struct record *record,
@@ -71,8 +82,8 @@ static void compare_with_last(const struct record *record,
                             (node->unconfirmed || (node->member && less));
         node->diverged =
             data->copied ? has_copy_diverged(record, node, &data->position)
-                         : node->diverged || has_diverged(record, node->term,
-                                                          &data->position);
+                         : node->diverged ||
+                               has_node_diverged(record, node, &data->position);
         node->truncated = data->truncated || data->unverified;
         less = less && data->empty && strcmp(node->name, record->primary) == 0;
     }
@@ -201,6 +212,18 @@ static bool has_all_copied(const struct record *record,
            position_has(&record->base, all);
 }
 
+/* Whether `own` has every write that a standby which has not reported can have got so far. */
+static bool stays_unbroken(const struct record *record,
+                           const struct record_node *node,
+                           const struct record_node *own)
+{
+    const struct position *all = needed_by_primary(record);
+
+    return !node->final &&
+           (node->term == record->term || node->unbroken == record->term) &&
+           all != NULL && position_has(&own->position, all);
+}
+
 /* The members of the new term are the nodes whose final positions the new primary can
  * continue. */
 static void begin_term(const struct record *record, const char *self,
@@ -228,6 +251,7 @@ static void begin_term(const struct record *record, const char *self,
                        position_has(&own->position, &node->position) &&
                        position_has_imports(&node->position, &own->position);
         node->had.count = 0;
+        node->unbroken = stays_unbroken(record, node, own) ? next->term : 0;
         if (node->copies > 0 && node->copies == record->term &&
             has_all_copied(record, own))
             node->copies = next->term;
@@ -651,7 +675,7 @@ void decision_join(const struct record *record, const char *self,
     if (node->foreign)
         return;
     if (node->copies > 0 || node->diverged ||
-        has_diverged(record, node->term, position) ||
+        has_node_diverged(record, node, position) ||
         to_relay == POSITION_DIVERGED ||
         !position_has_imports(position, &record->base) ||
         (node->empty && !record->complete)) {

@@ -53,7 +53,7 @@ enum verdict {
 struct decision {
     enum verdict verdict;
     char node[RECORD_NAME_BYTES];
-    struct position until;
+    struct position until; /* none, except for a promotion */
     struct record next;
     char why[DECISION_WHY_BYTES];
     struct health_reason reason;

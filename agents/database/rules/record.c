@@ -285,6 +285,10 @@ static bool parse_appendix(struct record *record, char *line)
         return node != NULL && line != NULL &&
                position_parse(line, &node->received);
     }
+    if (strcmp(key, "unbroken") == 0) {
+        node = line != NULL ? record_find(record, strsep(&line, " ")) : NULL;
+        return node != NULL && parse_number(line, &node->unbroken);
+    }
     if (!foreign && !unsaved && strcmp(key, "unverified") != 0)
         return true;
     node = line != NULL ? record_find(record, strsep(&line, " ")) : NULL;
@@ -378,14 +382,18 @@ static void print_appendix(const struct record *record, struct buf *text)
         const struct record_node *node = &record->nodes[i];
         bool received =
             record->ending && node->member && node->received.count > 0;
+        bool unbroken = node->unbroken > node->term;
 
-        if (text->len == from &&
-            (node->foreign || node->unverified || node->unsaved || received))
+        if (text->len == from && (node->foreign || node->unverified ||
+                                  node->unsaved || received || unbroken))
             buf_printf(text, "\n");
         if (received) {
             position_print(&node->received, position);
             buf_printf(text, "received %s %s\n", node->name, position);
         }
+        if (unbroken)
+            buf_printf(text, "unbroken %s %" PRIu64 "\n", node->name,
+                       node->unbroken);
         if (node->foreign)
             buf_printf(text, "foreign %s %d\n", node->name, node->contests);
         if (node->unsaved)

@@ -33,6 +33,8 @@
  *                                  is promoted. Once the log is whole again, all others get a copy
  *      received node3 4:1102       node3 acknowledges nothing more, and is still applying its
  *                                  backlog up to this position
+ *      unbroken node3 6            node3 has not reported since an earlier term, and no promotion up to
+ *                                  that of term 6 has dropped a write. So it has not diverged
  *
  *   With a second site (site.h) it has format 2, which older agents refuse, and more lines:
  *
@@ -87,7 +89,8 @@ enum {
 
 struct record_node {
     char name[RECORD_NAME_BYTES];
-    uint64_t term; /* in which it last reported or joined */
+    uint64_t term;     /* in which it last reported or joined */
+    uint64_t unbroken; /* as above; it counts only if it is later than `term` */
     bool member, next, final, truncated, unconfirmed, empty, diverged;
     bool foreign, unverified, unsaved, contests;
     struct position position;

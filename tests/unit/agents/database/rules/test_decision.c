@@ -48,6 +48,38 @@ static void best_is_fetched(void **state)
     assert_false(record_get(&decision.next, "a")->member);
 }
 
+/* b is promoted, and c then reports that position. */
+static bool diverges_after_promotion(const char *position)
+{
+    static char text[RECORD_TEXT_BYTES];
+    struct provenance_data data = {.copied = false};
+
+    assert_int_equal(promote("b"), VERDICT_GO);
+    record_print(&decision.next, text);
+    assert_int_equal(record_parse(text, &record), 0);
+    assert_true(position_parse(position, &data.position));
+    decision_report(&record, "c", &data);
+    return record_get(&record, "c")->diverged;
+}
+
+#define MOVED                                                                  \
+    TERM_2 "node b 2 member,closed 2:20,1:10\nnode a 2 closed 2:20,1:10\n"
+
+static void a_standby_diverges_only_by_dropped_writes(void **state)
+{
+    (void)state;
+    given(MOVED "node c 2 member 1:10\n");
+    assert_false(diverges_after_promotion("3:25,2:20,1:10"));
+    given(MOVED "node c 1 - 1:10\n\nunbroken c 2\n");
+    assert_false(diverges_after_promotion("3:25,2:20,1:10"));
+    given(MOVED "node c 1 - 1:10\n");
+    assert_true(diverges_after_promotion("1:11"));
+    given(
+        TERM_2
+        "node b 2 member,closed 2:20,1:10\nnode a 2 - 1:10\nnode c 2 - 1:10\n");
+    assert_true(diverges_after_promotion("2:21,1:10"));
+}
+
 static void a_standby_that_lost_writes_reports_no_backlog(void **state)
 {
     struct position received;
@@ -923,6 +955,7 @@ int main(void)
         cmocka_unit_test(weaker_and_stronger),
         cmocka_unit_test(the_first_promotion_waits_for_every_node),
         cmocka_unit_test(a_restore_keeps_the_database_closed),
+        cmocka_unit_test(a_standby_diverges_only_by_dropped_writes),
         cmocka_unit_test(unknown_data_are_not_replaced),
         cmocka_unit_test(a_write_on_a_standby_is_not_history),
         cmocka_unit_test(a_restarted_server_never_wins),
