@@ -13,6 +13,7 @@
 #include "agents/database/redis/old_data.h"
 #include "agents/database/redis/param.h"
 #include "agents/database/redis/replication.h"
+#include "agents/database/redis/resync.h"
 #include "agents/database/redis/status.h"
 #include "agents/database/redis/sync.h"
 
@@ -154,6 +155,7 @@ static int follow_checked(struct redis_session *redis, const char *node,
         rc = redis_old_data_set_aside(redis);
     if (rc != 0)
         return rc;
+    redis_resync_foresee(redis, node, other);
     history->copied = false;
     redis_position_expect(history, &redis->info, base);
     rc = redis_observe_save(redis, REDIS_STANDBY);

@@ -10,6 +10,7 @@
 #include "agents/database/redis/paths.h"
 #include "agents/database/redis/replication.h"
 #include "agents/database/support/copy_attempts.h"
+#include "agents/database/support/copy_cause.h"
 
 enum {
     SOURCE_TIMEOUT_MS = 1000,
@@ -305,6 +306,33 @@ static bool is_between(const struct inquiry *inquiry)
            strcmp(inquiry->before.run_id, inquiry->now.run_id) == 0;
 }
 
+static void report_copy(const struct redis_session *redis, const char *node,
+                        const char *lack)
+{
+    char why[REDIS_WHY_BYTES];
+
+    snprintf(why, sizeof why, "%.60s %.100s", node, lack);
+    copy_cause_keep(redis->ocf, why);
+    copy_cause_report(redis->ocf, EVENT_COPY, NULL);
+}
+
+void redis_resync_foresee(const struct redis_session *redis, const char *node,
+                          const struct redis_info *source)
+{
+    const struct redis_replid *own = &redis->info.replid;
+
+    if (strcmp(own->id, source->replid.id) != 0 &&
+        (strcmp(own->id, source->replid2.id) != 0 ||
+         own->offset > source->replid2.offset))
+        report_copy(redis, node,
+                    "does not continue this server's replication ID, as after "
+                    "a start of either");
+    else if (!source->has_backlog || own->offset + 1 < source->backlog_begin)
+        report_copy(
+            redis, node,
+            "no longer has the missing writes within its repl-backlog-size");
+}
+
 void redis_resync_watch(struct redis_session *redis,
                         const struct details *details)
 {
@@ -322,6 +350,8 @@ void redis_resync_watch(struct redis_session *redis,
     inquiry.node = database_node(redis->database, redis->info.master_host);
     inquiry.remote = redis_replication_connect(
         redis, inquiry.node, SOURCE_TIMEOUT_MS, &inquiry.source, why);
+    if (inquiry.remote != NULL && redis->info.syncing)
+        redis_resync_foresee(redis, inquiry.node, &inquiry.source);
     if (inquiry.remote != NULL && look(&inquiry, details->server) &&
         !is_between(&inquiry)) {
         if (noted && has_failed(&inquiry))

@@ -1,4 +1,4 @@
-/* resync: notices that a full resynchronization has begun again, and finds out why.
+/* resync: notices that a full resynchronization begins, or has begun again, and finds out why.
  *
  * WHAT
  *   The server repeats a failed copy by itself, and gives the cause only in the log of one of
@@ -20,6 +20,10 @@
 
 #include "agents/database/redis/session.h"
 #include "agents/database/report/details.h"
+
+/* Before the server follows `node`, whose INFO is `source`: reports a full copy, if Redis is going to take one. */
+void redis_resync_foresee(const struct redis_session *redis, const char *node,
+                          const struct redis_info *source);
 
 /* At the end of a monitor, with a connection. Changes nothing in any server. */
 void redis_resync_watch(struct redis_session *redis,
