@@ -194,6 +194,12 @@ agents_agent_SOURCES = agents/main.c
 agents_agent_LDADD = $(agent_libs) libpaths.a
 agents_agent_LDFLAGS = $(AM_LDFLAGS) -Wl,--as-needed
 
+# Preloaded into pg_rewind, which has no sanitizer.
+agent_PROGRAMS += hotwarm-rewind-filter.so
+hotwarm_rewind_filter_so_SOURCES = agents/database/pgsql/rewind_filter.c
+hotwarm_rewind_filter_so_CFLAGS = -std=gnu11 $(WARN_CFLAGS) -fPIC
+hotwarm_rewind_filter_so_LDFLAGS = -shared
+
 # Between two sites.
 agent_PROGRAMS += hotwarm-link
 hotwarm_link_SOURCES = \

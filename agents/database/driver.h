@@ -219,10 +219,10 @@ struct driver {
 
     /* --- optional: copies --- */
 
-    /* Called before the first `rebuild` from a running primary, unless the administrator
-     * asked for the copy, or the source is known to have all of these writes.
-     * That `rebuild` may undo the diverged writes instead. */
-    void (*allow_rewind)(void *context);
+    /* True, before the record names the copy: until `forget_copy`, also after a restart, `rebuild` may undo
+     * diverged writes instead, and wait for a primary to do that. False: the next `rebuild` must not wait, because
+     * there will be no primary before it has ended. */
+    void (*allow_rewind)(void *context, bool allowed);
 
     /* The next `rebuild` must leave the old data in place, because a standby still replicates from this
      * server. NULL: a standby comes to no harm when its source gets another history. */

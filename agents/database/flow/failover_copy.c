@@ -42,17 +42,41 @@ bool failover_copy_can_send(const struct record *record, const char *name)
             (!node->empty && node->had.count == 0));
 }
 
-/* A node that is only too far behind its source has nothing to undo. */
+static bool is_for_promotion(const struct decision *decision)
+{
+    return decision->until.count > 0;
+}
+
+/* A node that is only too far behind its source has nothing to undo. One that is to be promoted may yet give
+ * way, and then be able to follow. */
 static bool may_rewind(const struct failover *failover,
                        const struct record *record,
-                       const struct record_node *own, const char *source)
+                       const struct record_node *own,
+                       const struct decision *decision)
 {
     struct site_report other = {.position = *record_noted(record)};
 
-    if (strcmp(source, SITE_NODE) == 0)
+    if (own->empty)
+        return false;
+    if (!site_is_standby(record))
+        return own->diverged || is_for_promotion(decision);
+    if (strcmp(decision->node, SITE_NODE) == 0)
         failover->site->load(failover->online_context, true, &other);
-    return (site_is_standby(record) || !record->ending) &&
-           !position_has(&other.position, &own->position);
+    return !position_has(&other.position, &own->position);
+}
+
+static bool answers(const struct failover *failover,
+                    const struct record *record, const char *name)
+{
+    const struct record_node *node = record_get(record, name);
+
+    return node != NULL && failover->policy.answers[node - record->nodes];
+}
+
+static void allow_rewind(const struct failover *failover, bool allowed)
+{
+    if (failover->driver->allow_rewind != NULL)
+        failover->driver->allow_rewind(failover->driver_context, allowed);
 }
 
 /* Whether another running node takes a copy, after failover_read_view. Then it says so, after `trouble`. */
@@ -119,6 +143,25 @@ static void forget_copy(const struct failover *failover)
 }
 
 /* The record does not say who has asked for a copy. If this node has, it knows why until it reboots. */
+static const char *name_cause(const struct record_node *own,
+                              const struct decision *decision)
+{
+    if (own->empty)
+        return "this node has no data yet";
+    if (own->copies > 0 && own->diverged)
+        return "its data have diverged, or were given up by hotwarm reinit, "
+               "hotwarm adopt or a reset of the primary's log";
+    if (own->copies > 0)
+        return "hotwarm reinit has ordered it, or a reboot has interrupted the "
+               "last one";
+    if (is_for_promotion(decision))
+        return "this node is to be promoted, and no log brings it the writes "
+               "that it lacks";
+    if (strcmp(decision->node, SITE_NODE) == 0)
+        return "the log of " SITE_NODE " does not continue this node's data";
+    return decision->why;
+}
+
 static void note_cause(const struct failover *failover,
                        const struct record_node *own,
                        const struct decision *decision)
@@ -126,21 +169,10 @@ static void note_cause(const struct failover *failover,
     const char *refusal = failover->out.refusal;
     char why[DECISION_WHY_BYTES + DRIVER_TROUBLE_BYTES + 2];
 
-    if (failover->note_copy == NULL)
-        return;
-    if (own->copies == 0 || own->empty)
-        snprintf(why, sizeof why, "%s%s%s", decision->why,
-                 *refusal != '\0' ? ": " : "", refusal);
-    else if (own->diverged)
-        snprintf(why, sizeof why,
-                 "the data of %s differ from those of %s in a way that "
-                 "replication cannot repair",
-                 own->name, decision->node);
-    else
-        snprintf(why, sizeof why,
-                 "hotwarm reinit has ordered it, or a reboot has interrupted "
-                 "the last one");
-    failover->note_copy(failover->online_context, why);
+    snprintf(why, sizeof why, "%s%s%s", name_cause(own, decision),
+             *refusal != '\0' ? ": " : "", refusal);
+    if (failover->note_copy != NULL)
+        failover->note_copy(failover->online_context, why);
 }
 
 /* Records that the data are being replaced, and their position: a member may have
@@ -179,6 +211,9 @@ static enum failover_result begin_copy(struct failover *failover,
         if (own->copies == 0)
             forget_copy(failover);
         note_cause(failover, own, decision);
+        /* A source that is down or still starts may yet become the primary. */
+        if (is_for_promotion(decision) && answers(failover, &record, source))
+            allow_rewind(failover, false);
         if (own->copies > 0)
             return FAILOVER_DONE;
         if (!failover_copy_can_send(&record, source)) {
@@ -191,12 +226,11 @@ static enum failover_result begin_copy(struct failover *failover,
                 health_make_reason(HEALTH_CHOOSE_DATA, source);
             return FAILOVER_WAITS;
         }
+        if (may_rewind(failover, &record, own, decision))
+            allow_rewind(failover, true);
         own->copies = record.term;
         rc = failover_write_record(failover, STATE_ON_COPY, &old, &record);
     } while (rc == EAGAIN);
-    if (rc == 0 && failover->driver->allow_rewind != NULL &&
-        may_rewind(failover, &record, own, source))
-        failover->driver->allow_rewind(failover->driver_context);
     return failover_write_result(rc);
 }
 

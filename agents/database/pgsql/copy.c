@@ -74,13 +74,14 @@ static int start(void *context)
     /* A slot would let a slow link fill the other site's disk. */
     if (strstr(backup->source, LINK_TO_SERVER) != NULL)
         argv_add(&argv, "slot=false");
+    if (backup->remote)
+        argv_add(&argv, "remote=true");
     argv_add(&argv, "command=%s", ocf_text(ocf, PGSQL_COPY_COMMAND));
     argv_add(&argv, "restore=%s", ocf_text(ocf, PGSQL_RESTORE));
-    if (pgsql_paths_has(paths, PGSQL_FILE("rewinds")))
-        ocf_log(ocf, LOG_NOTICE, "rewinding the %s from %s",
-                backup->remote ? "data" : "old primary", backup->end.lsn);
-    if (backup->remote && pgsql_paths_has(paths, PGSQL_FILE("rewinds")))
+    if (pgsql_paths_has(paths, PGSQL_FILE("rewinds"))) {
+        ocf_log(ocf, LOG_NOTICE, "rewinding the data from %s", backup->end.lsn);
         pgsql_rewind_disguise(paths, backup->old->position.parts[0].last);
+    }
     code = pgsql_script_run(paths, (const char *const *)argv.words);
     argv_free(&argv);
     return code;
@@ -148,6 +149,11 @@ static int swap(void *context)
     bool only_wal = pgsql_paths_has(paths, DIRECTORY "/forked");
     char kept[OLD_DATA_NAME_BYTES];
 
+    if (pgsql_paths_has(paths, DIRECTORY "/behind")) {
+        ocf_log(paths->ocf, LOG_NOTICE,
+                "the primary has all of these data, so they stay as they are");
+        return pgsql_paths_write(paths, PGSQL_FILE("fresh"), "");
+    }
     if (pgsql_paths_has(paths, DIRECTORY "/blank")) {
         copy_attempts_forget(paths->ocf); /* the copy itself comes next */
         if (ocf_number(paths->ocf, PGSQL_COPY_IN_PLACE) == 0 ||
@@ -176,53 +182,59 @@ static int swap(void *context)
     return 0;
 }
 
-/* Notes a rewind, so that it is tried again after a restart. It stays valid only while the
- * position does. Returns whether the next job is a rewind. */
-static bool plan_rewind(const struct backup *backup, bool begins)
+/* A rewind's job and its pg_control are valid only while the position is. */
+static bool is_frozen(const struct pgsql_paths *paths, const char *position)
 {
-    const struct pgsql_paths *paths = backup->paths;
-    char now[sizeof backup->end + 2], noted[sizeof now];
+    char noted[PATH_BYTES];
 
-    snprintf(now, sizeof now, "%s %s\n", backup->end.timeline, backup->end.lsn);
-    if (begins)
-        return PGSQL_SCRIPT(paths, "drop", paths->data) == OCF_SUCCESS &&
-               smallfile_write(&paths->dir, PGSQL_FILE("rewinds"), now) == 0;
-    if (!smallfile_read(&paths->dir, PGSQL_FILE("rewinds"), noted,
-                        sizeof noted))
-        return false;
-    if (strcmp(noted, now) == 0 && ocf_number(paths->ocf, PGSQL_REWIND) != 0)
-        return true;
-    PGSQL_SCRIPT(paths, "drop", paths->data);
-    return false;
+    return smallfile_read_line(&paths->dir, PGSQL_FILE("rewinds"), noted,
+                               sizeof noted) &&
+           strcmp(noted, position) == 0 &&
+           pgsql_paths_has(paths, PGSQL_FILE("control"));
+}
+
+bool pgsql_copy_has_arrived(const struct pgsql_paths *paths)
+{
+    return pgsql_paths_has(paths, DIRECTORY "/done");
 }
 
 int pgsql_copy_receive(const struct database *database,
-                       const struct pgsql_paths *paths, const char *source,
-                       const struct driver_status *old, bool rewinds,
-                       bool remote, bool held)
+                       const struct pgsql_paths *paths,
+                       const struct pgsql_copy_order *order)
 {
-    char path[PGSQL_PATHS_BYTES + sizeof DIRECTORY];
-    char progress[DRIVER_TROUBLE_BYTES];
-    struct backup backup = {paths, source, old, {"0", "0/0"}, remote};
+    const struct driver_status *old = order->old;
+    char path[PGSQL_PATHS_BYTES + sizeof DIRECTORY], position[PATH_BYTES];
+    char progress[DRIVER_TROUBLE_BYTES], failure[DRIVER_TROUBLE_BYTES];
+    struct backup backup = {
+        paths, order->source, old, {"0", "0/0"}, order->remote};
     struct copy_job job = {.dir = paths->dir,
                            .wait_ms = WAIT_MS,
-                           .held = held,
+                           .held = order->held,
+                           .rewinds =
+                               pgsql_paths_has(paths, PGSQL_FILE("rewinds")),
+                           .obstacle = order->obstacle,
                            .context = &backup,
                            .is_running = is_running,
                            .start = start,
                            .swap = swap};
     int rc;
 
-    if (old == NULL && pgsql_paths_has(paths, PGSQL_FILE("rewinds")))
+    if (old == NULL && job.rewinds)
         return EINPROGRESS;
     if (old != NULL && !old->empty && pgsql_installation_is_tested(paths))
         pgsql_position_end(&old->position, &backup.end);
-    job.rewinds = plan_rewind(&backup, rewinds);
-    if (job.rewinds && !pgsql_paths_has(paths, PGSQL_FILE("control")))
+    snprintf(position, sizeof position, "%s %s", backup.end.timeline,
+             backup.end.lsn);
+    if (job.rewinds && !is_frozen(paths, position))
         return program_end(paths->ocf) != OCF_SUCCESS ||
-               PGSQL_SCRIPT(paths, "freeze", paths->data) != OCF_SUCCESS;
+               PGSQL_SCRIPT(paths, "freeze", paths->data) != OCF_SUCCESS ||
+               pgsql_paths_write(paths, PGSQL_FILE("rewinds"), position) !=
+                   OCF_SUCCESS;
     snprintf(path, sizeof path, "%s/" DIRECTORY, paths->data);
     job.dir.path = path;
+    if (!job.rewinds &&
+        smallfile_read_line(&job.dir, "failed", failure, sizeof failure))
+        job.obstacle = failure;
     rc = copy_job_advance(database, &job);
     if (rc == EINPROGRESS && database->trouble[0] == '\0' &&
         smallfile_read_line(&job.dir, "progress", progress, sizeof progress))

@@ -4,15 +4,15 @@
  *   hotwarm-postgresql gets the new data while the server runs on the old ones, from the
  *   first of these that applies:
  *
- *      pg_rewind       for an old primary, and at a standby site: rewind.h
+ *      pg_rewind       for a diverged node: rewind.h
  *      initdb          with copy_in_place, if there is no room for a copy. The node then
  *                      reports that it is empty, and is copied like a new one
  *      copy_command    the backup is replayed up to the primary's position, which proves
  *                      that it is of this database
  *      pg_basebackup
  *
- *   If pg_rewind or copy_command fails, the next job takes the next one. A job starts again
- *   if it was interrupted, or if its source has died or sends nothing.
+ *   If copy_command fails, or a rewind is given up, the next job takes the next one. A job starts
+ *   again if it was interrupted, or if its source has died or sends nothing.
  *
  * KEPT DATA
  *   Replaced data are kept if they have writes that no other node has. The whole directory is kept,
@@ -37,14 +37,23 @@
 #include "agents/database/driver.h"
 #include "agents/database/pgsql/paths.h"
 
-/* `source` is a connection string. `old` is the status of the data to replace, or NULL if
- * it is unknown. `rewinds` needs `old`. `remote`: this is a standby site. `held`: copy_job.h.
- * Returns as copy_job_advance; after 0 the server is
- * stopped. Start it, and call again until the file `fresh` exists (paths.h). */
+struct pgsql_copy_order {
+    const char *source;              /* a connection string */
+    const struct driver_status *old; /* of the data to replace; NULL: unknown */
+    bool remote;                     /* this is a standby site */
+    /* As in copy_job.h. */
+    bool held;
+    const char *obstacle;
+};
+
+/* Rewinds while the file `rewinds` exists (paths.h). Returns as copy_job_advance; after 0 the server is
+ * stopped. Start it, and call again until the file `fresh` exists. */
 int pgsql_copy_receive(const struct database *database,
-                       const struct pgsql_paths *paths, const char *source,
-                       const struct driver_status *old, bool rewinds,
-                       bool remote, bool held);
+                       const struct pgsql_paths *paths,
+                       const struct pgsql_copy_order *order);
+
+/* Whether the job no longer needs its source. */
+bool pgsql_copy_has_arrived(const struct pgsql_paths *paths);
 
 /* Keeps the stopped server's data, and puts an empty database in their place. Returns an enum ocf_exit,
  * with a reason. */

@@ -114,15 +114,15 @@ const struct ocf_param pgsql_param_table[PGSQL_PARAMS] = {
     [PGSQL_RECOVERY_END] =
         TEXT("recovery_end_command", "Command to run after a promotion",
              "The PostgreSQL setting of the same name."),
-    [PGSQL_REWIND] =
-        {.name = "rewind",
-         .type = OCF_TYPE_BOOLEAN,
-         .flags = OCF_RELOADABLE,
-         .fallback = "true",
-         .shortdesc = "Whether an old primary is rewound",
-         .longdesc = "true: pg_rewind removes the writes that only the old "
-                     "primary has, and their WAL is kept. false: it gets a "
-                     "full copy, and its whole data directory is kept."},
+    [PGSQL_REWIND] = {.name = "rewind",
+                      .type = OCF_TYPE_BOOLEAN,
+                      .flags = OCF_RELOADABLE,
+                      .fallback = "true",
+                      .shortdesc = "Whether a diverged node is rewound",
+                      .longdesc =
+                          "true: pg_rewind removes the writes that only this "
+                          "node has, and their WAL is kept. false: it gets a "
+                          "full copy, and its whole data directory is kept."},
     [PGSQL_COPY_RATE] = {.name = "copy_rate",
                          .type = OCF_TYPE_SIZE,
                          .flags = OCF_RELOADABLE,

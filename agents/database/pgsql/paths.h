@@ -38,7 +38,7 @@
  *   pgpass             account       the previous password; always
  *   created            `create`      the result of initdb; during `create`
  *   defaults           `create`      checksums of its configuration; until the first copy
- *   rewinds, control   copy          a planned rewind, and its pg_control; until `swap`, `drop`
+ *   rewinds, control   copy          a planned rewind's position and failures; its pg_control; until `swap`, `drop`
  *   direct             `copy`        copy_command has failed; until the next job
  *   fresh              `swap`        a copy has replaced the data; until that is recorded
  *   done, old, new     `swap`        a finished job; tablespaces in their locations; until its end

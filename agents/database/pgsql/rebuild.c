@@ -9,14 +9,16 @@
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/position.h"
 #include "agents/database/pgsql/site.h"
-#include "agents/database/pgsql/start.h"
 #include "agents/database/pgsql/status.h"
 
-void pgsql_rebuild_allow_rewind(void *context)
+void pgsql_rebuild_allow_rewind(void *context, bool allowed)
 {
     struct pgsql_session *session = context;
 
-    session->may_rewind = ocf_number(session->ocf, PGSQL_REWIND) != 0;
+    if (!allowed)
+        session->lacks_primary = true;
+    else if (pgsql_session_find_paths(session))
+        pgsql_paths_note(&session->paths, PGSQL_FILE("rewinds"), "planned\n");
 }
 
 /* The other site may have a timeline with the same number. A standby would stream it over its own WAL. */
@@ -44,36 +46,55 @@ int pgsql_rebuild_set_aside(void *context)
                : OCF_ERR_INSTALLED;
 }
 
+/* Why the planned rewind cannot take place; NULL: it can. */
+static const char *find_obstacle(const struct pgsql_session *session,
+                                 const struct driver_status *old)
+{
+    if (ocf_number(session->ocf, PGSQL_REWIND) == 0)
+        return "the resource has rewind=false";
+    if (!pgsql_installation_is_tested(&session->paths))
+        return "a rewind is not tested on this version of PostgreSQL";
+    /* Without a source it stays unready, as with damaged WAL. */
+    if (session->unready)
+        return "a rewind needs the server's position, but it accepts no "
+               "connections";
+    if (session->lacks_primary && !pgsql_copy_has_arrived(&session->paths))
+        return "a rewind needs a primary, but this node is the one to be "
+               "promoted";
+    if (old != NULL && !pgsql_position_is_promotion(&old->position, 0))
+        return "a rewind would not keep the rows that were written outside the "
+               "cluster";
+    return NULL;
+}
+
 static int take_copy(struct pgsql_session *session, const char *node)
 {
     /* Detects a dead source. primary_conninfo_opt can override these. */
     char conninfo[PGSQL_SESSION_CONNINFO_BYTES + 64] =
         "keepalives_idle=5 keepalives_interval=3 keepalives_count=4 ";
     struct driver_status old = {.writable = false};
-    bool known = pgsql_session_require_conn(session) == 0 &&
-                 pgsql_status_read(session, &old) == 0;
-    /* Only an old primary, or a node of a standby site: see rewind.h. */
-    bool remote = pgsql_site_is_standby(session);
-    bool rewinds = session->may_rewind && known &&
-                   pgsql_installation_is_tested(&session->paths) &&
-                   (remote || pgsql_start_was_primary(&session->paths)) &&
-                   pgsql_position_is_promotion(&old.position, 0);
-    int rc;
+    struct pgsql_copy_order order = {.source = conninfo,
+                                     .remote = pgsql_site_is_standby(session),
+                                     .held = session->holds_copy};
+    const bool planned =
+        pgsql_paths_has(&session->paths, PGSQL_FILE("rewinds"));
+    /* After a start, the server accepts queries before it has replayed all that a rewind must undo. */
+    int rc = planned ? pgsql_demote(session) : 0;
 
-    session->may_rewind = false;
-    /* A rewind needs its position, and without a source it stays unready, as with damaged WAL. */
-    if (session->unready &&
-        pgsql_paths_has(&session->paths, PGSQL_FILE("rewinds")))
+    if (rc != 0)
+        return rc;
+    if (pgsql_session_require_conn(session) == 0 &&
+        pgsql_status_read(session, &old) == 0)
+        order.old = &old;
+    if (planned)
+        order.obstacle = find_obstacle(session, order.old);
+    if (order.obstacle != NULL)
         pgsql_copy_drop(&session->paths);
-    /* pg_rewind needs a primary. */
-    if (remote &&
-        (rewinds || pgsql_paths_has(&session->paths, PGSQL_FILE("rewinds"))))
+    else if (planned && order.remote) /* pg_rewind needs a primary */
         node = SITE_NODE;
     pgsql_session_conninfo(session, node, PGSQL_SESSION_COPY,
                            conninfo + strlen(conninfo));
-    rc = pgsql_copy_receive(session->database, &session->paths, conninfo,
-                            known ? &old : NULL, rewinds, remote,
-                            session->holds_copy);
+    rc = pgsql_copy_receive(session->database, &session->paths, &order);
     return rc == 0 ? pgsql_session_restart(session) : rc;
 }
 

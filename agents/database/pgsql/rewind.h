@@ -14,12 +14,12 @@
  *                       the parts are written into the stopped server's files, which
  *                       then replace the sparse ones as hard links
  *
- * A STANDBY SITE
- *   Two sites that were apart may each have begun a timeline with the same number, which pg_rewind
+ * TWO FAILOVERS, AND STANDBYS
+ *   Two nodes that were apart may each have begun a timeline with the same number, which pg_rewind
  *   takes for one. So it is shown a timeline that no server has, and that begins at the real fork.
  *
  *   A standby sets hint bits without WAL, so pg_rewind does not see them. They are harmless unless a
- *   transaction from before the last common checkpoint has ended after the fork. Then it is copied.
+ *   transaction from before the last common checkpoint has ended after the fork. Then it takes a full copy.
  *
  * INVARIANTS (tests/ocf/run-pgsql-rejoin, tests/cluster/outages)
  *   At any moment, the node has either its old data or all that it needs to finish.

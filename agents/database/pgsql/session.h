@@ -35,7 +35,7 @@ struct pgsql_session {
     bool found;
     bool unready;
     const char *why_unready;
-    bool may_rewind;      /* driver.allow_rewind */
+    bool lacks_primary;   /* driver.allow_rewind */
     bool holds_copy;      /* driver.hold_copy */
     bool waited;          /* this action has already waited without success */
     bool has_slots;       /* it has fetched all that the previous primary had */

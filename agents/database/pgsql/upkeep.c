@@ -66,15 +66,18 @@ static bool resume_restoring(struct pgsql_session *session)
            pgsql_session_reload(session);
 }
 
-/* After a long cut, a standby site may need the archive for hours. */
-static bool is_restoring(const struct pgsql_session *session, uint64_t lsn)
+/* Whether replay still advances, from the archive or from WAL that has been received. It may yet reach
+ * what the source has kept. */
+static bool is_catching_up(const struct pgsql_session *session, uint64_t lsn)
 {
     enum { STILL_MS = 30000 };
     uint64_t noted, since_ms, now_ms = ocf_now_ms();
     char text[48];
 
-    if (!pgsql_site_is_standby(session) ||
-        !ocf_given(session->ocf, PGSQL_RESTORE))
+    if (!ocf_given(session->ocf, PGSQL_RESTORE) &&
+        !PGSQL_CONN_HOLDS(session->conn,
+                          "pg_last_wal_receive_lsn() - "
+                          "pg_last_wal_replay_lsn() > pg_size_bytes('1MB')"))
         return false;
     smallfile_read(&session->paths.dir, PGSQL_FILE("restored"), text,
                    sizeof text);
@@ -103,7 +106,7 @@ static void tend_after(struct pgsql_session *session,
         /* The archive may have the WAL that the source has removed. */
         if (status->refused &&
             (resume_restoring(session) ||
-             is_restoring(session, status->position.parts[0].last)))
+             is_catching_up(session, status->position.parts[0].last)))
             status->refused = false;
         if (status->refused)
             run_dir_note(session->ocf, DETAILS_REFUSAL, "%.*s",
