@@ -139,6 +139,8 @@ static bool confirm_successor(void)
         cluster.group_is_away = true;
         cluster_await(has_promoted);
         cluster.group_is_away = false;
+        if (!server->open)
+            return false;
     }
     const bool confirmed = cluster_await(is_confirmed);
 

@@ -412,6 +412,11 @@ void residents_note_role(const struct machine *node)
 {
     struct resident *resident = resident_of(node);
 
+    /* As in the agent, these give up the role also without the record. */
+    if (node->result == FAILOVER_UNKNOWN &&
+        (node->job == JOB_DEMOTE ||
+         (node->job == JOB_NOTIFY && node != cluster.chosen)))
+        resident->has_role = false;
     resident->has_role =
         failover_has_role(&node->failover, node->promoted, resident->has_role);
     if (resident->runs && node->job != JOB_STEP && node->job != JOB_HOLD &&
