@@ -352,6 +352,12 @@ int program_begin(const struct ocf *ocf)
     return code;
 }
 
+int program_kill(const struct ocf *ocf)
+{
+    signal(PROGRAM_INTERRUPT, SIG_DFL);
+    return tell(ocf, "end 0\n");
+}
+
 int program_end(const struct ocf *ocf)
 {
     signal(PROGRAM_INTERRUPT, SIG_DFL);

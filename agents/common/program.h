@@ -150,6 +150,9 @@ int program_renew(const struct ocf *ocf, const struct program *program);
 int program_begin(const struct ocf *ocf);
 int program_end(const struct ocf *ocf);
 
+/* As program_end, with SIGKILL alone. Pacemaker is told of no failure. */
+int program_kill(const struct ocf *ocf);
+
 /* Needs no parameter, and nobody. */
 int program_stop(const struct ocf *ocf);
 

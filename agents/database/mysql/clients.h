@@ -16,6 +16,7 @@
 #define MYSQL_CLIENTS_ALL                                                      \
     "user NOT IN ('system user','event_scheduler') AND command NOT LIKE "      \
     "'Binlog Dump%' AND command <> 'Daemon'"
+#define MYSQL_CLIENTS_KILLED "command='Killed'"
 #define MYSQL_CLIENTS_WAITING "state LIKE 'Waiting for semi-sync ACK%'"
 /* The process list does not show a wait for a row lock, so this also reads InnoDB's tables.
  * MariaDB's workers often wait for each other, so on MariaDB a client must hold a lock for which
@@ -35,8 +36,16 @@ uint64_t mysql_clients_count(struct mysql_conn *conn, const char *which);
 /* Kills the current connections that match `which`, except the caller's. */
 bool mysql_clients_kill(struct mysql_conn *conn, const char *which);
 
-/* The same, and waits for their threads to exit. False if one is left at `until_ms`. */
+/* The same, and waits until each thread has exited or is rolling back, so that it commits nothing
+ * more. False if another one is left at `until_ms`. */
 bool mysql_clients_end(struct mysql_conn *conn, const char *which,
                        uint64_t until_ms);
+
+/* Waits until no connection matches. False if one is left at `until_ms`. */
+bool mysql_clients_await(struct mysql_conn *conn, const char *which,
+                         uint64_t until_ms);
+
+/* The same for the rollbacks of clients' transactions, which MySQL's process list does not show. */
+bool mysql_clients_await_rollbacks(struct mysql_conn *conn, uint64_t until_ms);
 
 #endif

@@ -147,15 +147,18 @@ static void add_settings(struct mysql_conn *conn, bool writable,
     }
 }
 
+/* trx_started is in the system's time zone. */
 static void add_statements(struct mysql_conn *conn, struct details *details)
 {
+    mysql_conn_exec(conn, "SET SESSION time_zone=SYSTEM");
     mysql_conn_exec(
         conn,
-        "SELECT id, time AS age, user AS account, db AS db_name, LEFT(info, "
-        "1024) AS text FROM information_schema.processlist WHERE %s AND info "
-        "IS "
-        "NOT NULL AND time >= %d AND id <> CONNECTION_ID() ORDER BY time DESC "
-        "LIMIT %d",
+        "SELECT id, GREATEST(time, IFNULL(TIMESTAMPDIFF(SECOND, trx_started, "
+        "NOW()), 0)) AS age, user AS account, db AS db_name, LEFT(info, 1024) "
+        "AS text FROM information_schema.processlist LEFT JOIN "
+        "information_schema.innodb_trx ON trx_mysql_thread_id=id WHERE %s AND "
+        "(info IS NOT NULL OR trx_id IS NOT NULL) AND command <> 'Killed' AND "
+        "id <> CONNECTION_ID() HAVING age >= %d ORDER BY age DESC LIMIT %d",
         MYSQL_CLIENTS_ALL, DETAILS_LONG_S, DETAILS_STATEMENTS);
     for (; mysql_conn_number(conn, "id") != 0; mysql_conn_next(conn))
         details_add_statement(details,

@@ -10,11 +10,11 @@
 #include "agents/database/mysql/adoption.h"
 #include "agents/database/mysql/backlog.h"
 #include "agents/database/mysql/clients.h"
+#include "agents/database/mysql/closing.h"
 #include "agents/database/mysql/copy.h"
 #include "agents/database/mysql/crash_marker.h"
 #include "agents/database/mysql/describe.h"
 #include "agents/database/mysql/errant.h"
-#include "agents/database/mysql/events.h"
 #include "agents/database/mysql/former_replica.h"
 #include "agents/database/mysql/inspect.h"
 #include "agents/database/mysql/kept_writes.h"
@@ -158,35 +158,14 @@ static int stop_replication(struct mysql_session *session)
     return 0;
 }
 
-/* Until when commits may wait for a standby. The resident process demotes only a primary that
- * is being replaced, whose standbys may have left, and Pacemaker's actions wait for it. */
-static uint64_t patience_ms(const struct mysql_session *session)
-{
-    return session->database->urgent
-               ? 0
-               : budget_end_ms(session->database, BUDGET_QUICK);
-}
-
 static int demote(void *context)
 {
     struct mysql_session *session = context;
-    int rc = mysql_session_connect(session);
+    int rc = mysql_closing_close(session);
 
     if (rc != 0)
         return rc;
-    session->has_status = false;
-    /* Ending the waits would commit those writes. The caller kills the server instead. */
-    if (mysql_tail_is_cut_off(session->database, session->conn))
-        return database_trouble(session->database,
-                                "commits wait for a standby, and the replica "
-                                "group does not answer");
-    if (mysql_dialect_state(session->conn) &&
-        mysql_conn_number(session->conn, "is_read_only") == 0 &&
-        mysql_errant_is_promoted(session->ocf, session->conn))
-        mysql_events_update(session->database, session->conn);
-    if (!mysql_read_only_set(session->database, session->conn,
-                             patience_ms(session)) ||
-        !mysql_dialect_exec(session->conn, session->dialect->set_online))
+    if (!mysql_dialect_exec(session->conn, session->dialect->set_online))
         return mysql_session_fail(session, "cannot make the server read-only");
     /* Any node may now have to fetch writes from this one. */
     if (!mysql_lockout_lift(session->conn))
@@ -533,7 +512,7 @@ static int set_sync(void *context, const struct driver_sync *members)
         semi && !read_only && mysql_conn_number(session->conn, "acks") == 0;
     /* Commits that still wait on a read-only server do not belong to this term: kill them
      * before semi-sync is turned off. */
-    if (read_only && !semi && !mysql_read_only_set(database, session->conn, 0))
+    if (read_only && !semi && !mysql_read_only_set(database, session->conn))
         return mysql_session_fail(session, what);
     if (!semi)
         mysql_tail_release(session->ocf);
@@ -590,6 +569,7 @@ const struct driver mysql_driver = {.monitor = upkeep_and_report,
                                     .is_behind = mysql_kept_writes_is_behind,
                                     .measure = mysql_site_lag_measure,
                                     .demote = demote,
+                                    .drain = mysql_closing_drain,
                                     .stop_receiving =
                                         mysql_backlog_stop_receiving,
                                     .unblock = unblock,

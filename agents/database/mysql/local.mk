@@ -8,6 +8,7 @@ hotwarm_copy_LDADD = libusage.a $(OPENSSL_LIBS)
 
 driver_sources += \
 	agents/database/mysql/accepted.c agents/database/mysql/accepted.h \
+	agents/database/mysql/closing.c agents/database/mysql/closing.h \
 	agents/database/mysql/compare.c agents/database/mysql/compare.h \
 	agents/database/mysql/inspect.c agents/database/mysql/inspect.h \
 	agents/database/mysql/logging.c agents/database/mysql/logging.h \

@@ -18,69 +18,142 @@
 #include "agents/database/mysql/tail.h"
 #include "agents/database/support/budget.h"
 
-enum { PAUSE_MS = 5, ACK_MS = 1000, WHICH_BYTES = 256 };
+enum { PAUSE_MS = 5, ACK_MS = 1000, ROUND_MS = 500, WHICH_BYTES = 512 };
 
 static const char READ_LOCK[] = "FLUSH TABLES WITH READ LOCK";
 
 /* --- killing the commits that wait --- */
 
-/* MariaDB. A pending request for the global read lock blocks new writes. A second connection
- * makes the request, because this one has to kill clients meanwhile. `then` may be NULL. */
-static bool kill_writers(const struct database *database,
-                         struct mysql_conn *conn, const char *clients,
-                         const char *then)
+/* MySQL's KILL ends no wait. This is one statement, so that the agent's death cannot leave semi-sync
+ * off. A commit that has missed the moment needs another round. */
+static bool interrupt_waits(const struct database *database,
+                            struct mysql_conn *conn)
+{
+    mysql_tail_release(database->ocf);
+    return mysql_conn_exec(conn, "SET GLOBAL rpl_semi_sync_source_enabled=0, "
+                                 "GLOBAL rpl_semi_sync_source_enabled=1");
+}
+
+static bool end_clients(const struct database *database,
+                        struct mysql_conn *conn, const char *which)
+{
+    if (mysql_conn_is_mariadb(conn))
+        return mysql_clients_end(conn, which,
+                                 budget_end_ms(database, BUDGET_WAIT));
+    while (!mysql_clients_end(conn, which, ocf_now_ms() + ROUND_MS)) {
+        if (budget_is_spent(database, BUDGET_WAIT) ||
+            !mysql_clients_kill(conn, which) ||
+            (mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) > 0 &&
+             !interrupt_waits(database, conn)))
+            return false;
+    }
+    return true;
+}
+
+/* A pending request for the global read lock blocks new writes. A second connection makes the
+ * request, because this one has to kill clients meanwhile. Returns that connection, or NULL. */
+static struct mysql_conn *kill_writers(const struct database *database,
+                                       struct mysql_conn *conn,
+                                       const char *clients, bool awaits)
 {
     char which[WHICH_BYTES];
     uint64_t id = 0, until = ocf_now_ms() + ACK_MS;
-    struct mysql_conn *other =
-        mysql_login_send(database, "lock_wait_timeout=60", READ_LOCK, &id);
-    bool ok;
+    struct mysql_conn *other = mysql_login_send(
+        database, "lock_wait_timeout=86400, wait_timeout=86400", READ_LOCK,
+        &id);
 
     if (other == NULL) {
         mysql_conn_set_error(conn, "cannot open a second connection");
-        return false;
+        return NULL;
     }
     snprintf(which, sizeof which,
              "id=%" PRIu64 " AND state LIKE 'Waiting for%%lock'", id);
     while (mysql_clients_count(conn, which) == 0 && ocf_now_ms() < until)
         poll(NULL, 0, PAUSE_MS);
     snprintf(which, sizeof which, "%s AND id<>%" PRIu64, clients, id);
-    ok = mysql_clients_end(conn, which, budget_end_ms(database, BUDGET_WAIT)) &&
-         mysql_dialect_exec(conn, then);
+    if (awaits ? end_clients(database, conn, which)
+               : mysql_clients_kill(conn, which))
+        return other;
     mysql_conn_close(other);
-    return ok;
+    return NULL;
+}
+
+struct mysql_conn *mysql_read_only_bar(const struct database *database,
+                                       struct mysql_conn *conn)
+{
+    return kill_writers(database, conn, MYSQL_CLIENTS_ALL, false);
+}
+
+/* A MySQL donor shows that only in its log, every 5 s. Without that table, any copy counts. */
+static bool is_copy_blocked(struct mysql_conn *conn)
+{
+    if (mysql_conn_is_mariadb(conn))
+        return mysql_clients_count(
+                   conn,
+                   "user='" MYSQL_LOGIN_USER "' AND info LIKE "
+                   "'BACKUP STAGE%' AND state='Waiting for backup lock'") > 0;
+    return mysql_clients_count(conn, "command='clone'") > 0 &&
+           mysql_conn_count(
+               conn,
+               "SELECT NOT @@performance_schema OR @@log_error_verbosity<2 OR "
+               "EXISTS (SELECT 1 FROM performance_schema.error_log WHERE "
+               "logged > NOW() - INTERVAL 10 SECOND AND data LIKE '%%Waiting "
+               "for prepared transaction%%')") == 1;
 }
 
 void mysql_read_only_unblock_copy(const struct database *database,
                                   struct mysql_conn *conn)
 {
-    if (mysql_clients_count(
-            conn, "user='" MYSQL_LOGIN_USER "' AND info LIKE "
-                  "'BACKUP STAGE%' AND state='Waiting for backup lock'") == 0 ||
-        mysql_tail_is_cut_off(database, conn))
+    if (!is_copy_blocked(conn) || mysql_tail_must_wait(database, conn) != 0)
         return;
     ocf_log(database->ocf, LOG_WARNING,
             "commits wait for a standby (sync_strict), whose copy waits for "
             "them: disconnecting the clients");
-    kill_writers(database, conn,
-                 MYSQL_CLIENTS_ALL " AND (user<>'" MYSQL_LOGIN_USER
-                                   "' OR " MYSQL_CLIENTS_WAITING ")",
-                 NULL);
+    mysql_conn_close(kill_writers(
+        database, conn,
+        MYSQL_CLIENTS_ALL " AND command<>'clone' AND (user<>'" MYSQL_LOGIN_USER
+                          "' OR " MYSQL_CLIENTS_WAITING ")",
+        true));
 }
 
-/* Runs `statement`, which waits for all commits. `writable`: the server is read-write. */
-static bool await_commits(const struct database *database,
-                          struct mysql_conn *conn, const char *statement,
-                          uint64_t patience_ms, bool writable)
+static bool may_retry(const struct database *database,
+                      const struct mysql_conn *conn)
+{
+    return mysql_conn_errno(conn) == MYSQL_LOCK_TIMEOUT &&
+           !budget_is_spent(database, BUDGET_WAIT);
+}
+
+/* MariaDB. The lock waits for the rollback of a statement. */
+static bool force_read_lock(const struct database *database,
+                            struct mysql_conn *conn)
+{
+    struct mysql_conn *barrier =
+        kill_writers(database, conn, MYSQL_CLIENTS_ALL, true);
+    bool ok = barrier != NULL;
+
+    while (ok && !mysql_dialect_exec(conn, READ_LOCK))
+        ok = may_retry(database, conn);
+    mysql_conn_close(barrier);
+    return ok;
+}
+
+/* Runs `statement`, which waits for all commits. `writable`: the server is read-write. Returns as
+ * mysql_read_only_close. */
+static int await_commits(const struct database *database,
+                         struct mysql_conn *conn, const char *statement,
+                         uint64_t patience_ms, bool writable)
 {
     const struct mysql_dialect *dialect = mysql_dialect_of(conn);
 
     if (!mysql_conn_exec(conn, "SET SESSION lock_wait_timeout=1"))
-        return false;
+        return 1;
     while (!mysql_dialect_exec(conn, statement)) {
-        if (mysql_conn_errno(conn) != MYSQL_LOCK_TIMEOUT ||
-            budget_is_spent(database, BUDGET_WAIT))
-            return false;
+        const int rc = may_retry(database, conn)
+                           ? mysql_tail_must_wait(database, conn)
+                           : 1;
+
+        if (rc != 0)
+            return rc;
         /* A long statement gets no patience: all other writes wait meanwhile. */
         if (ocf_now_ms() < patience_ms &&
             mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) > 0)
@@ -91,45 +164,54 @@ static bool await_commits(const struct database *database,
             if (writable &&
                 mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) == 0)
                 mysql_sync_probe(database, conn);
-            return kill_writers(database, conn, MYSQL_CLIENTS_ALL, READ_LOCK);
+            return !force_read_lock(database, conn);
         }
         mysql_tail_release(database->ocf);
         if (mysql_dialect_exec(conn, dialect->set_offline) &&
             mysql_clients_kill(conn, MYSQL_CLIENTS_ALL))
             mysql_dialect_exec(conn, dialect->end_waits);
     }
-    return true;
+    return 0;
 }
 
 /* --- changing state --- */
 
-bool mysql_read_only_set(const struct database *database,
-                         struct mysql_conn *conn, uint64_t patience_ms)
+int mysql_read_only_close(const struct database *database,
+                          struct mysql_conn *conn, uint64_t patience_ms)
 {
     const struct mysql_dialect *dialect = mysql_dialect_of(conn);
     const unsigned id = mysql_site_server_id(database);
-    bool mariadb = mysql_conn_is_mariadb(conn), read_only, semi, ok;
+    bool mariadb = mysql_conn_is_mariadb(conn), read_only, semi;
+    int rc = 0;
 
     if (!mysql_dialect_state(conn))
-        return false;
+        return 1;
     read_only = mysql_conn_number(conn, "is_read_only") != 0;
     semi = mysql_conn_number(conn, "acks") > 0;
     if (read_only &&
         (!mariadb || (mysql_conn_number(conn, "id") == id &&
                       mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) == 0)))
-        return true;
-    ok = (!mariadb || !semi ||
-          await_commits(database, conn, READ_LOCK, read_only ? 0 : patience_ms,
-                        !read_only)) &&
-         await_commits(database, conn, dialect->set_read_only, patience_ms,
-                       false) &&
-         mysql_dialect_exec(conn, dialect->hold) &&
-         (!mariadb || mysql_conn_exec(conn, "SET GLOBAL server_id=%u", id));
-    /* Killed clients may still be rolling back, which is harmless. */
-    if (ok)
-        mysql_clients_end(conn, MYSQL_CLIENTS_ALL,
-                          budget_end_ms(database, BUDGET_WAIT));
-    return ok && mysql_conn_exec(conn, "UNLOCK TABLES");
+        return 0;
+    if (mariadb && semi)
+        rc = await_commits(database, conn, READ_LOCK,
+                           read_only ? 0 : patience_ms, !read_only);
+    if (rc == 0)
+        rc = await_commits(database, conn, dialect->set_read_only, patience_ms,
+                           false);
+    if (rc != 0)
+        return rc;
+    if (!mysql_dialect_exec(conn, dialect->hold) ||
+        (mariadb && !mysql_conn_exec(conn, "SET GLOBAL server_id=%u", id)))
+        return 1;
+    mysql_clients_end(conn, MYSQL_CLIENTS_ALL,
+                      budget_end_ms(database, BUDGET_WAIT));
+    return !mysql_conn_exec(conn, "UNLOCK TABLES");
+}
+
+bool mysql_read_only_set(const struct database *database,
+                         struct mysql_conn *conn)
+{
+    return mysql_read_only_close(database, conn, 0) == 0;
 }
 
 bool mysql_read_only_hold(const struct database *database,
@@ -148,7 +230,7 @@ bool mysql_read_only_release(const struct database *database,
 {
     const struct mysql_dialect *dialect = mysql_dialect_of(conn);
 
-    return mysql_read_only_set(database, conn, 0) &&
+    return mysql_read_only_set(database, conn) &&
            mysql_events_pause(database->ocf, conn) &&
            mysql_sync_enable(conn, dialect->primary, false) &&
            mysql_dialect_exec(conn, dialect->unhold);
@@ -167,7 +249,7 @@ bool mysql_read_only_clear(const struct database *database,
         return false;
     new_term = mysql_conn_is_mariadb(conn) &&
                mysql_conn_number(conn, "id") != MYSQL_GTID_TERM_ID + term;
-    return (!new_term || mysql_read_only_set(database, conn, 0)) &&
+    return (!new_term || mysql_read_only_set(database, conn)) &&
            dialect->begin_term(conn, term) &&
            mysql_dialect_exec(conn, dialect->unhold) &&
            (!new_term || mysql_clients_kill(conn, MYSQL_CLIENTS_ALL)) &&

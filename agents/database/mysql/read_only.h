@@ -21,9 +21,19 @@
 #include "agents/database/mysql/conn.h"
 
 /* Makes the server read-only, sets a standby's server_id, and disconnects its clients. Commits
- * may wait for their acknowledgement until `patience_ms`. */
+ * may wait for their acknowledgement until `patience_ms`. Returns 0; 1 on an error; or what
+ * mysql_tail_must_wait has objected, and then the server is still read-write. */
+int mysql_read_only_close(const struct database *database,
+                          struct mysql_conn *conn, uint64_t patience_ms);
+
+/* The same without patience. */
 bool mysql_read_only_set(const struct database *database,
-                         struct mysql_conn *conn, uint64_t patience_ms);
+                         struct mysql_conn *conn);
+
+/* Disconnects all clients, without waiting for their threads. No write begins until the caller
+ * closes the returned connection. NULL on an error. */
+struct mysql_conn *mysql_read_only_bar(const struct database *database,
+                                       struct mysql_conn *conn);
 
 /* For a read-only server without replication. MariaDB's root is exempt from read_only, so this
  * makes transactions read-only by default, and makes a forced write wait for a standby. */
@@ -39,7 +49,7 @@ bool mysql_read_only_release(const struct database *database,
 bool mysql_read_only_clear(const struct database *database,
                            struct mysql_conn *conn, uint64_t term);
 
-/* For a MariaDB primary whose commits wait for ever, as no standby is connected. If they hold up a
+/* For a primary whose commits wait for ever, as no standby is connected. If they hold up a
  * copy that it sends, kills them in the same way. The server stays read-write. */
 void mysql_read_only_unblock_copy(const struct database *database,
                                   struct mysql_conn *conn);

@@ -130,7 +130,8 @@ bool mysql_session_answers(void *context, uint64_t until_ms)
     bool answers = conn != NULL || failure.refusal != 0;
 
     mysql_conn_close(conn);
-    return answers;
+    return answers || (session->database->purpose != DATABASE_TO_STOP &&
+                       mysql_start_is_demotion(session->ocf));
 }
 
 struct attempt {
@@ -151,17 +152,24 @@ static enum startup_state probe(void *context, char why[DRIVER_TROUBLE_BYTES])
                : STARTUP_READY;
 }
 
-int mysql_session_await(struct mysql_session *session)
+int mysql_session_await_until(struct mysql_session *session, uint64_t until_ms)
 {
     const struct database *database = session->database;
     struct attempt attempt = {.session = session};
-    int rc = startup_await(database, &database->progress_ms, probe, &attempt);
+    int rc = startup_await(database, &until_ms, probe, &attempt);
 
-    if (rc != 0 && rc != EBUSY)
+    if (rc != 0 && rc != EBUSY) {
+        mysql_start_note_failure(session->ocf);
         mysql_error_log_explain(session->ocf);
+    }
     if (rc == 0 && attempt.rc == 0)
         database->trouble[0] = '\0';
     return rc != 0 ? rc : attempt.rc;
+}
+
+int mysql_session_await(struct mysql_session *session)
+{
+    return mysql_session_await_until(session, session->database->progress_ms);
 }
 
 static int try_start(struct mysql_session *session, bool replaced)

@@ -18,6 +18,8 @@ struct mysql_session {
     struct tally_lags lags;              /* from the last status */
     /* For inspect.h. Without `has_status`, the next two may be outdated. */
     bool has_status, writable, was_reset;
+    /* For closing.h: it has dealt with large statements; the server has to be started again. */
+    bool drained, killed;
     bool denied; /* the server accepts no account of the agent */
 };
 
@@ -32,6 +34,7 @@ int mysql_session_connect(struct mysql_session *session);
 
 /* The same, but waits for a server that is starting: EBUSY at progress_ms. */
 int mysql_session_await(struct mysql_session *session);
+int mysql_session_await_until(struct mysql_session *session, uint64_t until_ms);
 
 /* Starts the server on a data directory that was emptied. Returns as mysql_session_connect. */
 int mysql_session_start_empty(struct mysql_session *session);

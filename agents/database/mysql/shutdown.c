@@ -1,14 +1,29 @@
 #include "agents/database/mysql/shutdown.h"
 
+#include <syslog.h>
+
 #include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/session.h"
+
+enum { ROLLBACK_MS = 1000 };
 
 void mysql_shutdown_prepare(void *context)
 {
     const struct mysql_session *session = context;
     struct mysql_conn *conn = session->conn;
 
-    if (conn == NULL || mysql_conn_is_mariadb(conn) ||
+    if (conn == NULL)
+        return;
+    if (!mysql_clients_await_rollbacks(conn, ocf_now_ms() + ROLLBACK_MS) &&
+        mysql_conn_exec(conn, "FLUSH LOCAL TABLES") &&
+        mysql_conn_exec(conn, "FLUSH LOCAL BINARY LOGS, ENGINE LOGS")) {
+        ocf_log(session->ocf, LOG_WARNING,
+                "a shutdown would wait for a rollback: the server is killed, "
+                "and continues that after its next start");
+        program_kill(session->ocf);
+        return;
+    }
+    if (mysql_conn_is_mariadb(conn) ||
         mysql_conn_count(conn,
                          "SELECT NOT EXISTS (SELECT 1 FROM "
                          "information_schema.processlist WHERE command LIKE "

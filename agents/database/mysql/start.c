@@ -42,6 +42,9 @@ static const char STARTING[] = "starting";
 /* In the run directory, for a pending start: what it does with the tail (tail.h). */
 static const char CUTS[] = "tail-cut", MAY_CUT[] = "tail-needed";
 
+/* In CUTS: if this start does not finish, the next one cuts too. It may just have been stopped. */
+static const char FIRST_TRY[] = "first";
+
 /* --- checks --- */
 
 /* Only for data that are new to the cluster: an upgrade must not stop a server that ran. */
@@ -269,6 +272,20 @@ int mysql_start_done(const struct ocf *ocf)
     return mysql_paths_remove(ocf, MYSQL_IN_RUN, STARTING);
 }
 
+void mysql_start_note_failure(const struct ocf *ocf)
+{
+    if (mysql_paths_has(ocf, MYSQL_IN_RUN, CUTS))
+        mysql_paths_write(ocf, MYSQL_IN_RUN, CUTS, "");
+}
+
+static bool was_first_try(const struct ocf *ocf)
+{
+    char text[16];
+
+    return mysql_paths_read(ocf, MYSQL_IN_RUN, CUTS, text, sizeof text) &&
+           strcmp(text, FIRST_TRY) == 0;
+}
+
 int mysql_start_server(const struct database *database, bool replaced)
 {
     struct argv argv = {0};
@@ -288,10 +305,11 @@ int mysql_start_server(const struct database *database, bool replaced)
 
     if (code != OCF_SUCCESS)
         return code;
-    /* The server refuses to start if it finds that the cut is unsafe. So a cut is tried once, and
-     * its failure is not blamed on the options. */
+    /* The server refuses to start if it finds that the cut is unsafe. That is not blamed on the
+     * options. */
     const bool failed = mysql_start_is_pending(ocf),
                cut_failed = failed && mysql_paths_has(ocf, MYSQL_IN_RUN, CUTS);
+    const char *attempt = cut_failed ? "" : FIRST_TRY;
 
     mysql_accepted_choose(ocf, failed && !cut_failed);
     code = check_files(ocf, datadir);
@@ -300,7 +318,7 @@ int mysql_start_server(const struct database *database, bool replaced)
     if (code != OCF_SUCCESS)
         return code;
     mysql_old_notes_hand_over(ocf, datadir);
-    if (!cut_failed)
+    if (!cut_failed || was_first_try(ocf))
         tail = mysql_tail_cut(database, datadir);
     mysql_socket_find(ocf, socket);
     make_directory_of(ocf, socket, false);
@@ -321,7 +339,7 @@ int mysql_start_server(const struct database *database, bool replaced)
     /* After a boot, the run directory exists only once hotwarm-program runs. */
     if (code == OCF_SUCCESS &&
         (mysql_paths_write(ocf, MYSQL_IN_RUN, CUTS,
-                           tail == MYSQL_TAIL_KEPT ? "" : NULL) != 0 ||
+                           tail == MYSQL_TAIL_KEPT ? attempt : NULL) != 0 ||
          mysql_paths_write(ocf, MYSQL_IN_RUN, MAY_CUT,
                            tail == MYSQL_TAIL_NEEDED ? "" : NULL) != 0 ||
          mysql_paths_write(ocf, MYSQL_IN_RUN, "datadir", datadir) != 0 ||
@@ -331,6 +349,27 @@ int mysql_start_server(const struct database *database, bool replaced)
         code = prepare_data(ocf, mysql, replaced, &argv);
     argv_free(&argv);
     return code == OCF_SUCCESS ? mysql_start_launch(ocf) : code;
+}
+
+int mysql_start_again(const struct database *database)
+{
+    const struct ocf *ocf = database->ocf;
+    struct program_seen program;
+
+    program_look(ocf, &program);
+    return program_stop(ocf) != OCF_SUCCESS || mysql_start_done(ocf) != 0 ||
+           mysql_start_server(database, false) != OCF_SUCCESS ||
+           (program.promoted && program_set_role(ocf, true, "") != OCF_SUCCESS);
+}
+
+bool mysql_start_is_demotion(const struct ocf *ocf)
+{
+    struct program_seen program;
+
+    if (!mysql_start_is_pending(ocf))
+        return false;
+    program_look_briefly(ocf, &program);
+    return program.state == PROGRAM_RUNS && program.promoted;
 }
 
 /* A server that is asked to shut down would first finish its recovery. */
@@ -350,7 +389,5 @@ int mysql_start_reconsider(const struct database *database)
     ocf_log(ocf, LOG_NOTICE,
             "another node was promoted: crash recovery starts again, to roll "
             "back the writes that no standby acknowledged");
-    return program_signal(ocf, "KILL") != OCF_SUCCESS ||
-           program_stop(ocf) != OCF_SUCCESS || mysql_start_done(ocf) != 0 ||
-           mysql_start_server(database, true) != OCF_SUCCESS;
+    return program_kill(ocf) != OCF_SUCCESS || mysql_start_again(database) != 0;
 }

@@ -13,6 +13,16 @@
  * old primary's tail is cut if tail.h allows it. Returns an enum ocf_exit. */
 int mysql_start_server(const struct database *database, bool replaced);
 
+/* After program_kill: starts the server, and keeps the role that Pacemaker knows. Returns 0, or
+ * fails with a reason. */
+int mysql_start_again(const struct database *database);
+
+/* Whether such a start is pending on the promoted node. The server is isolated, and does not hang. */
+bool mysql_start_is_demotion(const struct ocf *ocf);
+
+/* The server has ended during its start, so the next one does not cut the tail. */
+void mysql_start_note_failure(const struct ocf *ocf);
+
 /* For a server that does not answer yet: restarts it if its tail may be cut by now. Returns 0,
  * or fails with a reason. */
 int mysql_start_reconsider(const struct database *database);

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,17 +13,23 @@
 #include <unistd.h>
 
 #include "agents/database/mysql/binlog.h"
-#include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/dialect.h"
 #include "agents/database/mysql/group.h"
 #include "agents/database/mysql/gtid_set.h"
 #include "agents/database/mysql/log_files.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/user.h"
+#include "agents/database/support/budget.h"
 #include "agents/database/support/durable.h"
+#include "agents/database/support/incident.h"
 #include "lib/mem.h"
 
-enum { LAST_FILES = 2, MARGIN_BYTES = 64 << 20, WHICH_BYTES = 128 };
+enum {
+    LAST_FILES = 2,
+    MARGIN_BYTES = 64 << 20,
+    DOUBT_MS = 4000,
+    PAUSE_MS = 50
+};
 
 static const char INDEX[] = "hotwarm.index", NOTE[] = "hotwarm.prepared";
 static const char NO_INDEX[] = "cannot read the index of the binary log";
@@ -167,22 +174,49 @@ int mysql_tail_forget(const struct ocf *ocf)
 
 /* --- the record --- */
 
-bool mysql_tail_is_cut_off(const struct database *database,
-                           struct mysql_conn *conn)
+/* A member may hold writes that others rely on. */
+static bool is_dispensable(const struct record_node *own)
 {
-    char waiting_long[WHICH_BYTES];
-    struct record record;
-
-    snprintf(waiting_long, sizeof waiting_long, "%s AND %s > 1000",
-             MYSQL_CLIENTS_WAITING, mysql_dialect_of(conn)->waits_ms);
-    return mysql_dialect_state(conn) &&
-           mysql_conn_number(conn, "is_read_only") == 0 &&
-           mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) > 0 &&
-           !mysql_group_read(database, &record) &&
-           mysql_clients_count(conn, waiting_long) > 0;
+    return own != NULL && !own->member && !own->diverged && own->copies == 0;
 }
 
-/* --- one file of the binary log --- */
+static bool has_other_primary(const struct record *record, const char *self)
+{
+    return record->term > 0 && strcmp(record->primary, self) != 0;
+}
+
+int mysql_tail_must_wait(const struct database *database,
+                         struct mysql_conn *conn)
+{
+    struct record record;
+
+    if (!mysql_dialect_state(conn) ||
+        mysql_conn_number(conn, "is_read_only") != 0 ||
+        mysql_conn_number(conn, "acks") == 0)
+        return 0;
+    if (!mysql_group_read(database, &record))
+        return EBUSY;
+    return has_other_primary(&record, database->self) &&
+                   is_dispensable(record_get(&record, database->self))
+               ? ESTALE
+               : 0;
+}
+
+/* Crash recovery commits the tail. So it waits a little for the group's election, and for a successor
+ * that is about to open. Not for long: that one may need this node. */
+static bool await_record(const struct database *database, struct record *record)
+{
+    const uint64_t until_ms =
+        budget_within_ms(database, BUDGET_QUICK, DOUBT_MS);
+    bool known;
+
+    while ((!(known = mysql_group_read(database, record)) ||
+            (record_is_primary(record, database->self) && record->ending &&
+             *record_successor(record) != '\0')) &&
+           ocf_now_ms() < until_ms)
+        poll(NULL, 0, PAUSE_MS);
+    return known;
+}
 
 /* --- saving --- */
 
@@ -406,7 +440,6 @@ static enum mysql_tail keep(const struct database *database,
                             const char *datadir, bool cut)
 {
     const struct ocf *ocf = database->ocf;
-    const struct record_node *own;
     struct note note;
     const struct smallfile_dir data = mysql_user_dir(ocf, datadir);
     struct record record;
@@ -416,18 +449,21 @@ static enum mysql_tail keep(const struct database *database,
     if (!mysql &&
         !smallfile_read_line(&data, INDEX, note.index, sizeof note.index))
         return MYSQL_TAIL_STAYS;
-    if (!mysql_group_read(database, &record) || record.term == 0 ||
-        strcmp(record.primary, database->self) == 0)
+    if (!(cut ? await_record(database, &record)
+              : mysql_group_read(database, &record)) ||
+        !has_other_primary(&record, database->self))
         return MYSQL_TAIL_NEEDED;
-    /* A member may hold writes that others rely on. */
-    own = record_get(&record, database->self);
-    if (own == NULL || own->member || own->diverged || own->copies > 0)
+    if (!is_dispensable(record_get(&record, database->self)))
         return MYSQL_TAIL_STAYS;
     why = keep_logs(ocf, &data, &note, &record.base, mysql, cut);
     if (why != NULL && *why != '\0')
         ocf_log(ocf, LOG_WARNING,
                 "cannot roll back the last writes of this old primary: %s",
                 why);
+    if (why == NULL && cut)
+        incident_note(ocf, EVENT_REWIND,
+                      "rolling back the writes that %s was promoted without",
+                      record.primary);
     return why == NULL ? MYSQL_TAIL_KEPT : MYSQL_TAIL_STAYS;
 }
 

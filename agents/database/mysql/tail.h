@@ -51,9 +51,10 @@ enum mysql_tail mysql_tail_keep(const struct database *database,
 enum mysql_tail mysql_tail_cut(const struct database *database,
                                const char *datadir);
 
-/* Whether commits wait in vain on a node that cannot reach the replica group. The other nodes
- * are then about to replace this primary, and must find those commits still undone. */
-bool mysql_tail_is_cut_off(const struct database *database,
-                           struct mysql_conn *conn);
+/* Ask this right before waiting commits are ended, or DDL is logged behind them: neither can be
+ * undone. 0: the next primary will fetch them. ESTALE: it has been promoted without them. EBUSY:
+ * it may have been, since the replica group does not answer. */
+int mysql_tail_must_wait(const struct database *database,
+                         struct mysql_conn *conn);
 
 #endif

@@ -48,7 +48,7 @@ static void probe_acks(struct mysql_session *session,
     if (status->waits_ms < DRIVER_PATIENCE_MS || status->ackers == 0)
         return;
     /* The probe is DDL, after which the server could not cut off the waiting commits. */
-    if (mysql_tail_is_cut_off(session->database, conn))
+    if (mysql_tail_must_wait(session->database, conn) != 0)
         return;
     if (mysql_sync_probe(session->database, conn))
         status->waits_ms = 0;
