@@ -1,6 +1,7 @@
 #include "agents/database/mysql/disk_space.h"
 
 #include <errno.h>
+#include <glob.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,6 +12,7 @@
 #include <time.h>
 
 #include "agents/database/mysql/backup.h"
+#include "agents/database/mysql/copy.h"
 #include "agents/database/mysql/login.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/position.h"
@@ -24,6 +26,9 @@ enum {
     ANSWER_MS = 2000,
     EMPTY_SERVER_MB = 48
 };
+
+/* Whole databases that only the administrator deletes (kept_writes.h). */
+#define KEPT_FOR_GOOD MYSQL_COPY_KEPT "/hotwarm-kept-*"
 
 /* The script's file `needs`, and the free space now. */
 struct needs {
@@ -141,6 +146,22 @@ static const char *find_obstacle(const struct ocf *ocf, struct mysql_conn *conn,
     return NULL;
 }
 
+static bool has_kept_databases(const struct ocf *ocf)
+{
+    char pattern[MYSQL_PATH_BYTES];
+    struct as_user user;
+    glob_t found;
+    bool any;
+
+    mysql_paths_file(ocf, MYSQL_IN_DATA, KEPT_FOR_GOOD, pattern);
+    any = mysql_user_begin(ocf, &user) == 0 &&
+          glob(pattern, 0, NULL, &found) == 0;
+    as_user_end(&user);
+    if (any)
+        globfree(&found);
+    return any;
+}
+
 int mysql_disk_space_check(const struct mysql_session *session,
                            const char *source, const struct smallfile_dir *dir,
                            char keep[MYSQL_PATH_BYTES])
@@ -167,7 +188,11 @@ int mysql_disk_space_check(const struct mysql_session *session,
                 return MYSQL_DISK_SPACE_DELETE;
             obstacle = "the old data stay while the primary does not answer";
         }
-        if (obstacle == NULL)
+        if (has_kept_databases(ocf))
+            snprintf(advice, sizeof advice,
+                     ": move the earlier databases " KEPT_FOR_GOOD
+                     " from there to another disk");
+        else if (obstacle == NULL)
             snprintf(advice, sizeof advice,
                      ", or type: pcs resource update %.60s copy_in_place=true",
                      ocf_instance(ocf));
