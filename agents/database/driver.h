@@ -339,11 +339,14 @@ struct database_kind {
      * kill one that does not. Sets no reason. */
     bool (*answers)(void *context, uint64_t until_ms);
 
-    /* For the pulse, several times a second: connects as a new client, and returns when the server
+    /* For the pulse: connects as a new client, and returns when the server
      * has answered, or at `until_ms`. It does not wait for one that is loading. False: a refusal,
      * which the server may log. It may remove a known cause of a hang, and sets no reason. */
     bool (*greet)(const struct ocf *ocf, uint64_t until_ms);
-    bool forks; /* a process for each client, so that `greet` is costly */
+    bool forks; /* a process for each client */
+
+    /* Whether to `greet` in this beat, although no login is due (server_probe.h). NULL: never. */
+    bool (*needs_greeting)(const struct ocf *ocf);
 
     /* For the pulse and startup_flush: adds the directories that a commit needs, without asking the
      * server. They need not exist. Returns the server's user. */

@@ -154,13 +154,32 @@ int connections_abort_attempts(uid_t uid, const struct ip *host, uint16_t port)
     return end_all(&search, &ended);
 }
 
+static struct search silent_search(uid_t uid, const struct peer *peer)
+{
+    return (struct search){.states = 1U << TCP_ESTABLISHED,
+                           .port = peer->port,
+                           .uid = uid,
+                           .own_port = peer->own_port,
+                           .silent = true};
+}
+
+bool connections_is_silent(uid_t uid, const struct peer *peer)
+{
+    struct search search = silent_search(uid, peer);
+    struct mnl_socket *diag;
+    bool found;
+
+    if (netlink_open(NETLINK_SOCK_DIAG, 0, &diag) != 0)
+        return false;
+    found = find(diag, &search) == 0 && search.found.len > 0;
+    buf_free(&search.found);
+    mnl_socket_close(diag);
+    return found;
+}
+
 int connections_end_silent(uid_t uid, const struct peer *peer, unsigned *ended)
 {
-    struct search search = {.states = 1U << TCP_ESTABLISHED,
-                            .port = peer->port,
-                            .uid = uid,
-                            .own_port = peer->own_port,
-                            .silent = true};
+    struct search search = silent_search(uid, peer);
 
     return end_all(&search, ended);
 }

@@ -21,6 +21,9 @@ int connections_end_clients(const struct ip *ip, unsigned *ended);
  * answered for some seconds. */
 int connections_end_silent(uid_t uid, const struct peer *peer, unsigned *ended);
 
+/* Whether that would end one. */
+bool connections_is_silent(uid_t uid, const struct peer *peer);
+
 /* Makes that user's pending attempts to connect to `port` of `host` fail. A zeroed one means any
  * host. Returns likewise. */
 int connections_abort_attempts(uid_t uid, const struct ip *host, uint16_t port);

@@ -16,6 +16,7 @@
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/user.h"
+#include "agents/database/report/pulse.h"
 #include "lib/buf.h"
 #include "lib/secret.h"
 
@@ -369,6 +370,8 @@ struct mysql_conn *mysql_login_open(const struct ocf *ocf, uint64_t deadline_ms,
     conn = begin_session(conn, failure);
     if (conn != NULL && restore)
         restore_account(ocf, conn);
+    if (conn != NULL)
+        pulse_note_login(ocf);
     return conn;
 }
 

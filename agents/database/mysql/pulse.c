@@ -39,6 +39,13 @@ struct replicas {
     unsigned ended;
 };
 
+static struct peer next_replica(char **ports, uint16_t own_port)
+{
+    return (struct peer){.port =
+                             (uint16_t)strtoul(strsep(ports, " "), NULL, 10),
+                         .own_port = own_port};
+}
+
 /* When a semi-synchronous standby connects again, MariaDB ends its old connection. For that it waits,
  * and accepts no client, until anything arrives from a standby. After a cut, that can take minutes. */
 static void end_silent(void *context)
@@ -46,15 +53,30 @@ static void end_silent(void *context)
     struct replicas *replicas = context;
 
     for (char *rest = replicas->ports; rest != NULL;) {
-        const struct peer peer = {
-            .port = (uint16_t)strtoul(strsep(&rest, " "), NULL, 10),
-            .own_port = replicas->own_port};
+        const struct peer peer = next_replica(&rest, replicas->own_port);
         unsigned ended = 0;
 
         if (peer.port != 0)
             connections_end_silent(replicas->uid, &peer, &ended);
         replicas->ended += ended;
     }
+}
+
+/* That hang has a remedy, so it should be found at once. */
+bool mysql_pulse_needs_greeting(const struct ocf *ocf)
+{
+    char ports[PORTS_BYTES];
+    bool silent = false;
+
+    mysql_paths_read(ocf, MYSQL_IN_RUN, REPLICAS_FILE, ports, sizeof ports);
+    for (char *rest = ports; !silent && rest != NULL;) {
+        const struct peer peer = next_replica(
+            &rest, (uint16_t)ocf_number(ocf, MYSQL_REPLICATION_PORT));
+
+        silent =
+            peer.port != 0 && connections_is_silent(mysql_user_id(ocf), &peer);
+    }
+    return silent;
 }
 
 /* A connection that ends before its login would be logged, and counted as an error. */

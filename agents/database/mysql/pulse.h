@@ -1,4 +1,4 @@
-/* pulse: `greet` and `list_disks` of struct database_kind. */
+/* pulse: `greet`, `needs_greeting` and `list_disks` of struct database_kind. */
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_PULSE_H
 #define HOTWARM_AGENTS_DATABASE_MYSQL_PULSE_H
 
@@ -9,6 +9,7 @@
 #define MYSQL_PULSE_LOGS "logs"
 
 bool mysql_pulse_greet(const struct ocf *ocf, uint64_t until_ms);
+bool mysql_pulse_needs_greeting(const struct ocf *ocf);
 uid_t mysql_pulse_list_disks(const struct ocf *ocf, struct argv *directories);
 
 /* Notes where the server has its logs, if it was just `started` or there is no note. 0, or 1 with a reason. */

@@ -22,6 +22,7 @@
 #include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/start.h"
 #include "agents/database/pgsql/unready.h"
+#include "agents/database/report/pulse.h"
 #include "agents/database/support/startup.h"
 #include "lib/mem.h"
 
@@ -87,15 +88,20 @@ static struct pgsql_conn *connect_until(const struct pgsql_session *session,
                                         char why[PGSQL_CONN_WHY_BYTES])
 {
     char directory[PGSQL_PATHS_BYTES];
+    struct pgsql_conn *conn;
 
     pgsql_paths_socket(&session->paths, directory);
-    if (directory[0] != '\0')
-        return pgsql_conn_open(&session->paths, directory,
-                               ocf_number(session->ocf, PGSQL_PGPORT), database,
-                               until_ms, refused, why);
-    *refused = false;
-    snprintf(why, PGSQL_CONN_WHY_BYTES, "the server is starting");
-    return NULL;
+    if (directory[0] == '\0') {
+        *refused = false;
+        snprintf(why, PGSQL_CONN_WHY_BYTES, "the server is starting");
+        return NULL;
+    }
+    conn = pgsql_conn_open(&session->paths, directory,
+                           ocf_number(session->ocf, PGSQL_PGPORT), database,
+                           until_ms, refused, why);
+    if (conn != NULL)
+        pulse_note_login(session->ocf);
+    return conn;
 }
 
 struct pgsql_conn *pgsql_session_connect(const struct pgsql_session *session,

@@ -3,14 +3,15 @@
 #include <poll.h>
 #include <stdlib.h>
 
-#include "agents/common/followers.h"
 #include "agents/common/runfile.h"
+#include "agents/database/report/pulse.h"
 #include "lib/stall.h"
 
 enum {
     GREETING_MS = 60000,
     GREETINGS_PER_TIMEOUT = 5,
-    STANDBY_LEAD_MS = 4000,
+    LEAD_MS = 4000,
+    BEYOND_MONITOR_MS = 6000, /* a primary's monitor logs in every 5 s */
     AFTER_REFUSAL_MS = 10000,
     PAUSE_MS = 20,
     TEXT_BYTES = 4096
@@ -66,30 +67,36 @@ static void greet(struct server_probe *probe, const struct ocf *ocf)
     probe->greeted_ms = ocf_now_ms();
 }
 
-/* A standby only has to know of a stall that it shares with the primary before that is unfit. */
-static uint64_t pause_ms(const struct server_probe *probe,
-                         const struct ocf *ocf)
+/* Logins that hang are noticed this much later. A standby has to know of a stall that it shares with
+ * the primary before that is unfit. */
+static uint64_t pause_ms(const struct ocf *ocf)
+{
+    const uint64_t timeout_ms = (uint64_t)ocf_number(ocf, DATABASE_STALL);
+    const uint64_t least_ms = timeout_ms / GREETINGS_PER_TIMEOUT;
+
+    if (least_ms >= BEYOND_MONITOR_MS || timeout_ms <= least_ms + LEAD_MS)
+        return least_ms;
+    return timeout_ms - LEAD_MS < BEYOND_MONITOR_MS ? timeout_ms - LEAD_MS
+                                                    : BEYOND_MONITOR_MS;
+}
+
+static bool is_due(const struct server_probe *probe, const struct ocf *ocf)
 {
     const struct database_kind *kind = ocf_kind(ocf);
-    const uint64_t timeout_ms = (uint64_t)ocf_number(ocf, DATABASE_STALL);
-    const uint64_t usual_ms = timeout_ms / GREETINGS_PER_TIMEOUT;
+    const uint64_t login_ms = pulse_last_login_ms(ocf), now_ms = ocf_now_ms();
 
     if (probe->refused)
-        return AFTER_REFUSAL_MS;
-    if (!kind->forks)
-        return 0;
-    return timeout_ms > usual_ms + STANDBY_LEAD_MS &&
-                   !followers_is_promoted(ocf_instance(ocf))
-               ? timeout_ms - STANDBY_LEAD_MS
-               : usual_ms;
+        return now_ms - probe->greeted_ms >= AFTER_REFUSAL_MS;
+    return (now_ms - probe->greeted_ms >= pause_ms(ocf) &&
+            now_ms - login_ms >= pause_ms(ocf)) ||
+           (kind->needs_greeting != NULL && kind->needs_greeting(ocf));
 }
 
 bool server_probe_run(struct server_probe *probe, const struct ocf *ocf,
                       bool full)
 {
     const struct database_kind *kind = ocf_kind(ocf);
-    bool greets = full || probe->greeted_ms == 0 ||
-                  ocf_now_ms() >= probe->greeted_ms + pause_ms(probe, ocf);
+    bool greets = full || probe->greeted_ms == 0 || is_due(probe, ocf);
 
     /* With a full listen queue, a stopped server would seem to refuse. */
     while (is_stopped(probe->pid))

@@ -14,8 +14,8 @@ struct server_probe {
     bool worked; /* at the last look */
 };
 
-/* Returns when the server has answered. Unless `full`, connections that the server may log are made
- * less often, and in between only its main process has to respond. True: it has made one. */
+/* Returns when the server has answered. Unless `full`, it logs in only if no action has done so for a while,
+ * because servers log that. In between, it only checks the main process. True: it has connected. */
 bool server_probe_run(struct server_probe *probe, const struct ocf *ocf,
                       bool full);
 

@@ -112,6 +112,8 @@ static const struct database_kind kind = {.driver = &redis_driver,
                                           .port = port,
                                           .answers = redis_session_answers,
                                           .greet = redis_pulse_greet,
+                                          .needs_greeting =
+                                              redis_pulse_needs_greeting,
                                           .list_disks = redis_pulse_list_disks,
                                           .find_unmanaged = find_unmanaged,
                                           .name_unit = name_unit,

@@ -20,6 +20,13 @@ bool redis_pulse_greet(const struct ocf *ocf, uint64_t until_ms)
     return true;
 }
 
+/* A greeting leaves no line in any log. */
+bool redis_pulse_needs_greeting(const struct ocf *ocf)
+{
+    (void)ocf;
+    return true;
+}
+
 /* Without an append-only file, this directory does not exist, and a write needs no disk. */
 uid_t redis_pulse_list_disks(const struct ocf *ocf, struct argv *directories)
 {

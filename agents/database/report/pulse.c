@@ -15,6 +15,7 @@
 
 enum { RECENT_MS = 400, PAUSE_MS = 1 };
 
+#define LOGIN "pulse.login"
 #define MOVES_LAST_S "600"
 
 /* --- the process --- */
@@ -69,6 +70,18 @@ struct pulse_sheet pulse_read(const struct ocf *ocf)
 struct pulse_view pulse_look(const struct ocf *ocf)
 {
     return pulse_read(ocf).view;
+}
+
+void pulse_note_login(const struct ocf *ocf)
+{
+    run_dir_note(ocf, LOGIN, "%ju", (uintmax_t)ocf_now_ms());
+}
+
+uint64_t pulse_last_login_ms(const struct ocf *ocf)
+{
+    char note[RUN_DIR_NOTE_BYTES];
+
+    return strtoull(run_dir_read_note(ocf, LOGIN, note), NULL, 10);
 }
 
 void pulse_hasten(const struct ocf *ocf)
