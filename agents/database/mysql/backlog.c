@@ -7,6 +7,7 @@
 #include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/crash_marker.h"
 #include "agents/database/mysql/gtid_set.h"
+#include "agents/database/mysql/harmless.h"
 #include "agents/database/mysql/login.h"
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/source.h"
@@ -168,8 +169,8 @@ bool mysql_backlog_stop_receiving(void *context, struct position *received)
     return mysql_source_stop(session->ocf, conn, "IO_THREAD") &&
            !applies_by(conn, until_ms) && mysql_dialect_state(conn) &&
            mysql_conn_number(conn, "is_read_only") != 0 &&
-           applies_unaided(session) && mysql_source_is_stopped(conn, "IO") &&
-           read_received(conn, received);
+           !mysql_harmless_may_exist(session) && applies_unaided(session) &&
+           mysql_source_is_stopped(conn, "IO") && read_received(conn, received);
 }
 
 bool mysql_backlog_can_resume(const struct mysql_session *session,

@@ -1,5 +1,6 @@
 #include "agents/database/mysql/binlog.h"
 
+#include <ctype.h>
 #include <endian.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -286,6 +287,78 @@ void mysql_binlog_scan_mysql(struct mysql_binlog *log, const char *uuid,
 }
 
 /* --- both --- */
+
+size_t mysql_binlog_seek(const struct mysql_binlog *log, const char *author,
+                         uint64_t last)
+{
+    size_t found = MAGIC_BYTES;
+
+    for (size_t at = found, length;
+         has_plain_magic(log) && (length = event_length(log, at)) > 0;
+         at += length) {
+        const unsigned char *event = log->bytes + at;
+        struct position_part gtid;
+
+        if (event[TYPE_AT] == MARIADB_ENCRYPTION)
+            return MAGIC_BYTES;
+        found = at;
+        if (read_gtid(event, length, &gtid)
+                ? strcmp(gtid.author, author) == 0 && gtid.last > last
+                : gtid_number(event, length, author) > last)
+            break;
+    }
+    return found;
+}
+
+/* Skips "use `SCHEMA`; ". A backtick in the name is doubled. */
+static const char *skip_schema(const char *info)
+{
+    if (strncmp(info, "use `", strlen("use `")) != 0)
+        return info;
+    for (info += strlen("use `"); (info = strchr(info, '`')) != NULL;
+         info += 2) {
+        if (info[1] != '`')
+            return info[1] == ';' ? info + 2 : "";
+    }
+    return "";
+}
+
+/* Skips blanks and comments, except for those that the server executes. */
+static const char *skip_blanks(const char *text)
+{
+    for (;;) {
+        const char *end;
+
+        text += strspn(text, " \t\r\n");
+        if (strncmp(text, "/*", 2) != 0 || text[2] == '!' ||
+            strncmp(text + 2, "M!", 2) == 0 ||
+            (end = strstr(text + 2, "*/")) == NULL)
+            return text;
+        text = end + 2;
+    }
+}
+
+static bool take_word(const char **text, const char *word)
+{
+    const char *at = skip_blanks(*text);
+    const size_t len = strlen(word);
+
+    if (strncasecmp(at, word, len) != 0 || isalnum((unsigned char)at[len]) ||
+        at[len] == '_')
+        return false;
+    *text = at + len;
+    return true;
+}
+
+/* An event has one statement. MariaDB's ANALYZE without TABLE runs an UPDATE or a DELETE. */
+bool mysql_binlog_is_harmless(const char *info)
+{
+    const char *text = skip_schema(info);
+
+    return take_word(&text, "FLUSH") ||
+           ((take_word(&text, "ANALYZE") || take_word(&text, "OPTIMIZE")) &&
+            (take_word(&text, "TABLE") || take_word(&text, "TABLES")));
+}
 
 /* A scan from the beginning would read up to a gigabyte. From the end, an event is recognized by its
  * length and its end, which agree with its offset. */

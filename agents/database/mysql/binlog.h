@@ -45,6 +45,14 @@ void mysql_binlog_scan_mariadb(struct mysql_binlog *log,
 void mysql_binlog_scan_mysql(struct mysql_binlog *log, const char *uuid,
                              uint64_t last);
 
+/* The offset of the first write of `author` after number `last`, or else of the last event. In an encrypted
+ * file, that of the first event. */
+size_t mysql_binlog_seek(const struct mysql_binlog *log, const char *author,
+                         uint64_t last);
+
+/* Whether a statement, as SHOW BINLOG EVENTS prints it, is known to change no data. */
+bool mysql_binlog_is_harmless(const char *info);
+
 /* When the last statement of the last write began on its primary, in whole seconds, as milliseconds since
  * 1970. 0: the file has no write. -1: it is encrypted. */
 int64_t mysql_binlog_last_commit_ms(const struct mysql_binlog *log);

@@ -88,6 +88,9 @@ bool mysql_dialect_position(const struct mysql_conn *conn,
  * configured with another one. */
 bool mysql_dialect_mariadb_domain(struct mysql_conn *conn);
 
+/* Logs an empty transaction, unless the server has that GTID. */
+bool mysql_dialect_mysql_log_empty(struct mysql_conn *conn, const char *gtid);
+
 /* Logs the empty transaction that assigns a UUID to a term (gtid_set.h). */
 bool mysql_dialect_mysql_mark(struct mysql_conn *conn, const char *uuid,
                               uint64_t term);

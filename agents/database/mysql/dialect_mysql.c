@@ -66,7 +66,7 @@ static bool fetch(struct mysql_conn *conn, const struct position *until)
 }
 
 /* Semi-sync is off meanwhile, because no standby is connected yet. */
-static bool log_mark(struct mysql_conn *conn, const char *gtid)
+bool mysql_dialect_mysql_log_empty(struct mysql_conn *conn, const char *gtid)
 {
     return mysql_conn_exec(conn, "SET @semi=@@rpl_semi_sync_source_enabled") &&
            mysql_conn_exec(conn, "SET GLOBAL rpl_semi_sync_source_enabled=0") &&
@@ -85,7 +85,7 @@ bool mysql_dialect_mysql_mark(struct mysql_conn *conn, const char *uuid,
     char gtid[MYSQL_GTID_SET_MARK_BYTES];
 
     mysql_gtid_set_term_mark(uuid, term, gtid);
-    return log_mark(conn, gtid);
+    return mysql_dialect_mysql_log_empty(conn, gtid);
 }
 
 static bool begin_term(struct mysql_conn *conn, uint64_t term)
@@ -97,7 +97,7 @@ static bool begin_term(struct mysql_conn *conn, uint64_t term)
     snprintf(uuid, sizeof uuid, "%s", mysql_conn_text(conn, "id"));
     return (!mysql_gtid_set_origin_mark(mysql_conn_text(conn, "all_gtids"),
                                         origin) ||
-            log_mark(conn, origin)) &&
+            mysql_dialect_mysql_log_empty(conn, origin)) &&
            mysql_dialect_mysql_mark(conn, uuid, term);
 }
 

@@ -16,6 +16,7 @@
 #include "agents/database/mysql/describe.h"
 #include "agents/database/mysql/errant.h"
 #include "agents/database/mysql/former_replica.h"
+#include "agents/database/mysql/harmless.h"
 #include "agents/database/mysql/inspect.h"
 #include "agents/database/mysql/kept_writes.h"
 #include "agents/database/mysql/lockout.h"
@@ -32,6 +33,7 @@
 #include "agents/database/mysql/site_lag.h"
 #include "agents/database/mysql/source.h"
 #include "agents/database/mysql/start.h"
+#include "agents/database/mysql/status.h"
 #include "agents/database/mysql/sync.h"
 #include "agents/database/mysql/tail.h"
 #include "agents/database/mysql/upkeep.h"
@@ -116,6 +118,18 @@ static int apply_relay_log(struct mysql_session *session)
     return 1;
 }
 
+static void log_unapplied(const struct mysql_session *session)
+{
+    char own[MYSQL_ERROR_BYTES], applier[MYSQL_STATUS_ERROR_BYTES];
+
+    snprintf(own, sizeof own, "%s", mysql_conn_error(session->conn));
+    mysql_status_query_source(session->conn, applier);
+    ocf_log(session->ocf, LOG_WARNING,
+            "part of the relay log cannot be applied, and has to be received "
+            "again: %s",
+            *applier != '\0' ? applier : own);
+}
+
 static int stop_replication(struct mysql_session *session)
 {
     struct mysql_conn *conn = session->conn;
@@ -125,6 +139,12 @@ static int stop_replication(struct mysql_session *session)
     bool recovering, resumed;
     int rc = 0;
 
+    /* MariaDB applies nothing after an errant transaction. */
+    if (followed && mysql_conn_is_mariadb(conn) && mysql_dialect_state(conn) &&
+        mysql_harmless_drop(session) != 0)
+        return mysql_source_stop(ocf, conn, "IO_THREAD")
+                   ? EINPROGRESS
+                   : mysql_session_fail(session, "cannot stop replication");
     if (!mysql_source_query(conn))
         return mysql_session_fail(session, "cannot query the server");
     if (*mysql_source_host(conn) == '\0')
@@ -147,7 +167,7 @@ static int stop_replication(struct mysql_session *session)
         return mysql_session_fail(session, "cannot stop replication");
     /* The crash marker then stays, so that no promotion relies on this node's position. */
     if (rc != 0)
-        ocf_log(ocf, LOG_WARNING, "part of the relay log cannot be applied");
+        log_unapplied(session);
     if (followed && !resumed && mysql_errant_stop(ocf, conn) != 0)
         return mysql_session_fail(session,
                                   "cannot look for errant transactions");
@@ -216,7 +236,7 @@ static int change_source(struct mysql_session *session, const char *node)
         (*mysql_source_host(conn) == '\0' ||
          mysql_crash_marker_is_truncated(ocf, conn)))
         mysql_conn_exec(conn, "RESET %s ALL", session->dialect->standby);
-    mysql_site_note_source(ocf, node);
+    mysql_site_note_source(ocf);
     if (mysql_logging_set_format(ocf, conn, false) &&
         session->dialect->follow(conn, mysql_conn_quote(conn, login.host),
                                  login.port, login.user, login.password) &&
@@ -424,12 +444,11 @@ static int follow(void *context, const char *node)
 
 /* --- full copies --- */
 
-/* Without the time to record this copy, the next call would begin another one. */
-static int end_copy(const struct mysql_session *session)
+static void forget_copy(void *context)
 {
-    if (budget_is_spent(session->database, BUDGET_STOP))
-        return EINPROGRESS;
-    return mysql_copy_forget(session->ocf);
+    const struct mysql_session *session = context;
+
+    mysql_copy_forget(session->ocf);
 }
 
 static int rebuild(void *context, const char *node,
@@ -441,7 +460,7 @@ static int rebuild(void *context, const char *node,
     if (rc != 0)
         return rc;
     if (mysql_copy_is_complete(session->ocf))
-        return end_copy(session);
+        return 0;
     rc = mysql_copy_receive(session, node, ticket);
     if (rc == ENOSPC) {
         rc = mysql_session_start_empty(session);
@@ -456,8 +475,7 @@ static int rebuild(void *context, const char *node,
         return 1;
     mysql_conn_close(session->conn);
     session->conn = NULL;
-    rc = mysql_session_await(session);
-    return rc != 0 ? rc : end_copy(session);
+    return mysql_session_await(session);
 }
 
 /* MariaDB. A copy takes its position from gtid_slave_pos too, which a dump with --gtid sets to that
@@ -578,6 +596,7 @@ const struct driver mysql_driver = {.monitor = upkeep_and_report,
                                     .follow = follow,
                                     .fetch = fetch,
                                     .rebuild = rebuild,
+                                    .forget_copy = forget_copy,
                                     .send_copy = send_copy,
                                     .set_sync = set_sync,
                                     .promote = promote};

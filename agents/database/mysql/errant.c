@@ -1,6 +1,7 @@
 #include "agents/database/mysql/errant.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 #include <syslog.h>
 
@@ -22,6 +23,9 @@ static const char FILTERED[] = "hotwarm.filtered";
 
 /* MySQL, in the run directory: the server's UUID, a blank, and its GTIDs when it began to follow. */
 static const char FOLLOWED[] = "followed";
+
+/* MySQL, in the run directory: as the baseline, the highest GTID that was dropped. */
+static const char RETIRED[] = "retired";
 
 static bool read_baseline(const struct ocf *ocf, struct position *baseline)
 {
@@ -75,6 +79,18 @@ void mysql_errant_detect(const struct ocf *ocf, const struct mysql_conn *conn,
     }
 }
 
+bool mysql_errant_is_beyond(const struct ocf *ocf,
+                            const struct mysql_conn *conn,
+                            struct position_part *baseline)
+{
+    struct position noted;
+
+    if (!read_baseline(ocf, &noted) || !has_errant(conn, &noted))
+        return false;
+    *baseline = noted.parts[0];
+    return true;
+}
+
 bool mysql_errant_is_promoted(const struct ocf *ocf, struct mysql_conn *conn)
 {
     if (mysql_conn_is_mariadb(conn))
@@ -101,7 +117,7 @@ int mysql_errant_note_filter(const struct ocf *ocf,
     return mysql_paths_write(ocf, MYSQL_IN_DATA, FILTERED, filter);
 }
 
-/* The executed GTIDs are read first, because replication goes on. */
+/* The executed GTIDs are read first, because replication goes on. The baseline covers the own UUID. */
 static bool has_unreceived(struct mysql_conn *conn, const char *followed)
 {
     const char *before = strchr(followed, ' ');
@@ -112,6 +128,7 @@ static bool has_unreceived(struct mysql_conn *conn, const char *followed)
            mysql_conn_exec(conn,
                            "SELECT @@server_uuid AS id, @executed AS executed, "
                            "GTID_SUBTRACT(@executed, CONCAT_WS(',', %s, %s, "
+                           "CONCAT(@@server_uuid, ':1-9223372036854775806'), "
                            "@@GLOBAL.gtid_purged)) AS unreceived",
                            mysql_conn_quote(conn, before + 1),
                            mysql_conn_quoted(conn, "Retrieved_Gtid_Set")) &&
@@ -136,6 +153,19 @@ int mysql_errant_note_replay(const struct ocf *ocf, struct mysql_conn *conn)
             "primary, so it will be rebuilt: %.200s",
             mysql_conn_text(conn, "unreceived"));
     return mysql_paths_write(ocf, MYSQL_IN_DATA, FILTERED, "gtid_next");
+}
+
+int mysql_errant_note_unlogged(const struct ocf *ocf)
+{
+    ocf_log(ocf, LOG_WARNING,
+            "an errant transaction has kept this standby from logging a change "
+            "that cannot be rolled back, so it will be rebuilt");
+    return mysql_paths_write(ocf, MYSQL_IN_DATA, FILTERED, "unlogged");
+}
+
+bool mysql_errant_is_marked(const struct ocf *ocf)
+{
+    return mysql_paths_has(ocf, MYSQL_IN_DATA, FILTERED);
 }
 
 void mysql_errant_add_filtered(const struct ocf *ocf,
@@ -178,6 +208,64 @@ static void write_baseline(const struct ocf *ocf,
     if (error != 0)
         ocf_log(ocf, LOG_WARNING, "cannot write %s: %s", BASELINE,
                 strerror(error));
+}
+
+static uint64_t read_retired(const struct ocf *ocf, const char *uuid)
+{
+    char text[POSITION_TEXT_BYTES];
+    struct position retired;
+
+    return mysql_paths_read(ocf, MYSQL_IN_RUN, RETIRED, text, sizeof text) &&
+                   position_parse(text, &retired)
+               ? position_last(&retired, uuid)
+               : 0;
+}
+
+int mysql_errant_retire(const struct ocf *ocf, const struct mysql_conn *conn,
+                        const char *author, uint64_t last)
+{
+    char text[POSITION_TEXT_BYTES];
+
+    if (mysql_conn_is_mariadb(conn) || read_retired(ocf, author) >= last)
+        return 0;
+    snprintf(text, sizeof text, "%s:%" PRIu64, author, last);
+    return mysql_paths_write(ocf, MYSQL_IN_RUN, RETIRED, text);
+}
+
+/* The baseline may be from before a restart. The new UUID has not been promoted then. */
+void mysql_errant_after_drop(const struct ocf *ocf, struct mysql_conn *conn)
+{
+    struct position baseline, now = {0};
+
+    if (mysql_conn_is_mariadb(conn) || !read_baseline(ocf, &baseline) ||
+        !mysql_dialect_state(conn) || is_own(conn, &baseline) ||
+        has_errant(conn, &baseline))
+        return;
+    position_add(&now, mysql_conn_text(conn, "id"), 0);
+    write_baseline(ocf, &now);
+}
+
+/* They follow the term's mark, as a primary's writes do. */
+static bool use_retired(const struct ocf *ocf, struct mysql_conn *conn,
+                        uint64_t term)
+{
+    char uuid[POSITION_AUTHOR_BYTES], gtid[POSITION_TEXT_BYTES];
+
+    if (!mysql_paths_has(ocf, MYSQL_IN_RUN, RETIRED))
+        return true;
+    if (!mysql_dialect_state(conn))
+        return false;
+    snprintf(uuid, sizeof uuid, "%s", mysql_conn_text(conn, "id"));
+    const uint64_t last = read_retired(ocf, uuid);
+    uint64_t used =
+        mysql_gtid_set_highest(mysql_conn_text(conn, "all_gtids"), uuid);
+    bool ok = used >= last || mysql_dialect_mysql.begin_term(conn, term);
+
+    while (ok && used < last) {
+        snprintf(gtid, sizeof gtid, "%s:%" PRIu64, uuid, ++used);
+        ok = mysql_dialect_mysql_log_empty(conn, gtid);
+    }
+    return ok;
 }
 
 /* A standby logs only what it replicates, so its newest write is the last one applied. After a
@@ -306,6 +394,11 @@ int mysql_errant_promote(const struct ocf *ocf, struct mysql_conn *conn,
                                             term - 1))
         return OCF_FAIL(ocf, 1, "cannot make the server read-write: %s",
                         mysql_conn_error(conn));
-    return mysql_paths_remove(ocf, MYSQL_IN_DATA, FILTERED) != 0 ||
-           mysql_paths_remove(ocf, MYSQL_IN_DATA, BASELINE) != 0;
+    if (mysql_paths_remove(ocf, MYSQL_IN_DATA, FILTERED) != 0 ||
+        mysql_paths_remove(ocf, MYSQL_IN_DATA, BASELINE) != 0)
+        return 1;
+    return use_retired(ocf, conn, term)
+               ? 0
+               : OCF_FAIL(ocf, 1, "cannot write to the binary log: %s",
+                          mysql_conn_error(conn));
 }

@@ -42,6 +42,21 @@ int mysql_errant_note_filter(const struct ocf *ocf,
 /* MySQL: marks the data if a standby has logged a write of another UUID that it did not receive. */
 int mysql_errant_note_replay(const struct ocf *ocf, struct mysql_conn *conn);
 
+/* Marks the data, because replication has made a change that it could not log. */
+int mysql_errant_note_unlogged(const struct ocf *ocf);
+bool mysql_errant_is_marked(const struct ocf *ocf);
+
+/* MySQL, with the row of `state`: whether the baseline's UUID has written more. */
+bool mysql_errant_is_beyond(const struct ocf *ocf,
+                            const struct mysql_conn *conn,
+                            struct position_part *baseline);
+
+/* Before and after errant GTIDs are dropped (harmless.h). MySQL would use their numbers again, and a
+ * replica that has them would skip those writes. So a promotion gives them to empty transactions. */
+int mysql_errant_retire(const struct ocf *ocf, const struct mysql_conn *conn,
+                        const char *author, uint64_t last);
+void mysql_errant_after_drop(const struct ocf *ocf, struct mysql_conn *conn);
+
 /* After mysql_errant_detect: reports marked data as stray, with a position of their own. */
 void mysql_errant_add_filtered(const struct ocf *ocf,
                                struct driver_status *status);

@@ -15,7 +15,7 @@
 #include "lib/buf.h"
 #include "lib/mem.h"
 
-static const char PURGED[] = "hotwarm.purged", EXECUTED[] = "hotwarm.executed";
+static const char EXECUTED[] = "hotwarm.executed";
 
 enum { DIGEST_BYTES = 64, HEAD_BYTES = 36 + 1 + 16 + 1 + 1 };
 
@@ -177,7 +177,7 @@ static int look(struct mysql_session *session, const char *known,
     if (!mysql_conn_exec(conn, "SELECT CONCAT(SHA2(@purged, 256), "
                                "CHAR(10), @unlogged) AS text"))
         return mysql_session_fail(session, FAILED);
-    return mysql_paths_write(session->ocf, MYSQL_IN_DATA, PURGED,
+    return mysql_paths_write(session->ocf, MYSQL_IN_DATA, MYSQL_PURGED,
                              mysql_conn_text(conn, "text"));
 }
 
@@ -230,7 +230,7 @@ int mysql_import_mark(struct mysql_session *session)
     writable = mysql_conn_number(conn, "is_read_only") == 0;
     import = position_import(&position);
     text = mem_calloc(1, size);
-    known = mysql_paths_read(session->ocf, MYSQL_IN_DATA, PURGED, text,
+    known = mysql_paths_read(session->ocf, MYSQL_IN_DATA, MYSQL_PURGED, text,
                              MYSQL_GTID_SET_BYTES) &&
             strlen(text) > DIGEST_BYTES;
     if (known &&

@@ -38,6 +38,8 @@ driver_sources += \
 	agents/database/mysql/former_replica.c agents/database/mysql/former_replica.h \
 	agents/database/mysql/group.c agents/database/mysql/group.h \
 	agents/database/mysql/gtid_set.c agents/database/mysql/gtid_set.h \
+	agents/database/mysql/harmless.c agents/database/mysql/harmless.h \
+	agents/database/mysql/log_reset.c agents/database/mysql/log_reset.h \
 	agents/database/mysql/import.c agents/database/mysql/import.h \
 	agents/database/mysql/copy_input.c agents/database/mysql/copy_input.h \
 	agents/database/mysql/listeners.c agents/database/mysql/listeners.h \

@@ -43,6 +43,8 @@ static const struct override {
     {"skip_slave_start", "1", MARIADB},
     {"slave_skip_errors", "OFF", MARIADB},
     {"log_slave_updates", "1", MARIADB},
+    /* A relay log ends with the primary's binary log anyway. A lower limit splits transactions (relay_log.h). */
+    {"max_relay_log_size", "1073741824", MARIADB},
     {"gtid_strict_mode", "1", MARIADB | FIXED},
     /* Otherwise the write of adoption.h would wait for a standby. */
     {"rpl_semi_sync_master_enabled", "0", MARIADB},

@@ -21,6 +21,8 @@
  *   following        crash_marker    the boot id; while it replicates, or may have lost writes
  *   closed           errant          the baseline; until a promotion, or until MariaDB replicates
  *   filtered         errant          what has skipped writes; until a promotion
+ *   gtids            log_reset       all GTIDs; while the binary log is being reset
+ *   before-reset.*   log_reset       the logs from before, in their directory; until the next reset
  *   skipped          skipped         the first gap in its GTIDs; always
  *   myisam           myisam          a table that was open in a crash; until a promotion
  *   emptied          myisam          a table whose rows CLONE has left out; always
@@ -72,6 +74,7 @@
  *   hotwarm.host.*   hosts           as above; hosts.tried has when names were last resolved
  *   events-paused    events          the agent keeps the scheduler off; until a promotion or start
  *   followed         errant          MySQL's UUID and GTIDs when it last began to follow
+ *   retired          errant          MySQL's highest own GTID that was dropped; for that UUID
  *   logged           logging         a MariaDB primary's last position; for its term
  *   logged-since     logging         a first log that is newer than this is a reset; likewise
  *   binlog-*         logging         see logging.h; renewed by a start
@@ -81,7 +84,7 @@
  *   bookmark         skipped         where a MariaDB standby's log last ended; until it follows again
  *   refusal          upkeep          the error that has ended replication; until that works again
  *   side             site            which of two sites this is
- *   connecting       site            the agent has started a relay; until its source accepts it
+ *   connecting       site            the agent has set the source; until that accepts this server
  *   reached          site_lag        when the relay last had all that the other site had reported
  *   rotated          site            the newest binary log when its limits were last checked
  *   copy.key         copy            the key of the last copy that this node sent; site.key likewise
@@ -106,6 +109,7 @@ enum { MYSQL_PATH_BYTES = 512 };
 #define MYSQL_JOINED "hotwarm.joined"
 #define MYSQL_UNLOGGED "hotwarm.unlogged"
 #define MYSQL_UNIQUE "hotwarm.unique"
+#define MYSQL_PURGED "hotwarm.purged"
 #define MYSQL_COPY_NOTE "hotwarm.note"
 #define MYSQL_REFUSAL "refusal"
 

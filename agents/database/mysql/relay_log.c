@@ -173,7 +173,11 @@ static bool find_first_transaction(struct mysql_conn *conn, struct scan *scan)
     } while (result == SCAN_END && list_next_file(conn, scan->file));
     if (result != SCAN_UNAPPLIED)
         return result == SCAN_END;
-    return !rest.passed_end || shows_one_domain(conn, &rest);
+    if (!rest.passed_end || shows_one_domain(conn, &rest))
+        return true;
+    mysql_conn_set_error(conn, "the oldest file begins within a transaction, "
+                               "which another GTID domain may have overtaken");
+    return false;
 }
 
 /* Needs the row of SHOW SLAVE STATUS. Transactions of different domains overtake each other, so the saved

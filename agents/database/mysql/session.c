@@ -15,6 +15,7 @@
 #include "agents/database/mysql/former_replica.h"
 #include "agents/database/mysql/install.h"
 #include "agents/database/mysql/listeners.h"
+#include "agents/database/mysql/log_reset.h"
 #include "agents/database/mysql/logging.h"
 #include "agents/database/mysql/login.h"
 #include "agents/database/mysql/old_notes.h"
@@ -104,6 +105,9 @@ int mysql_session_connect(struct mysql_session *session)
             return 1;
         if (!mysql_site_correct_id(database, session->conn))
             return mysql_session_fail(session, "cannot set server_id");
+        if (!mysql_log_reset_finish(session->ocf, session->conn))
+            return database_trouble(database, "cannot restore the GTIDs: %s",
+                                    mysql_conn_error(session->conn));
         mysql_logging_note(session->ocf, session->conn);
         return starting ? finish_start(session) : 0;
     }

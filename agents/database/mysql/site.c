@@ -54,24 +54,28 @@ bool mysql_site_correct_id(const struct database *database,
             mysql_conn_exec(conn, "FLUSH LOCAL BINARY LOGS"));
 }
 
-/* --- the relay --- */
+/* --- refusals --- */
 
-void mysql_site_note_source(const struct ocf *ocf, const char *node)
+void mysql_site_note_source(const struct ocf *ocf)
 {
-    if (strcmp(node, SITE_NODE) == 0)
-        run_dir_note(ocf, CONNECTING, "1");
+    run_dir_note(ocf, CONNECTING, "1");
 }
 
-/* After a failover there, the server reconnects by itself, perhaps before the new primary has caught
- * up. A refusal means a copy, so it counts only after the agent's own attempt. */
-void mysql_site_tend_relay(const struct ocf *ocf, bool turned_away,
-                           struct driver_status *status)
+/* After a failover at the other site, the server reconnects by itself, perhaps before the new primary
+ * has caught up. And any source uses the same error number when it cannot read its log for a moment. */
+static bool may_pass(const struct driver_status *status)
 {
-    if (strcmp(status->source, SITE_NODE) != 0)
-        return;
+    return strcmp(status->source, SITE_NODE) == 0 ||
+           (strstr(status->trouble, " GTID") == NULL &&
+            strstr(status->trouble, "purged") == NULL);
+}
+
+void mysql_site_weigh_refusal(const struct ocf *ocf, bool turned_away,
+                              struct driver_status *status)
+{
     if (!turned_away) {
         run_dir_remove(ocf, CONNECTING);
-    } else if (!is_noted(ocf, CONNECTING)) {
+    } else if (!is_noted(ocf, CONNECTING) && may_pass(status)) {
         status->refused = false;
         status->stopped = true;
     }

@@ -30,12 +30,13 @@ unsigned mysql_site_server_id(const struct database *database);
 bool mysql_site_correct_id(const struct database *database,
                            struct mysql_conn *conn);
 
-/* When the server is told to replicate from `node`. */
-void mysql_site_note_source(const struct ocf *ocf, const char *node);
+/* When the server is told to replicate. */
+void mysql_site_note_source(const struct ocf *ocf);
 
-/* After mysql_status_replication, if the source has accepted or refused this server's position. */
-void mysql_site_tend_relay(const struct ocf *ocf, bool turned_away,
-                           struct driver_status *status);
+/* After mysql_status_replication, if the source has accepted or refused this server's position. A refusal
+ * means a copy, so one that may pass counts only after the agent's own attempt. */
+void mysql_site_weigh_refusal(const struct ocf *ocf, bool turned_away,
+                              struct driver_status *status);
 
 /* A failure is repaired by a later call. */
 void mysql_site_tend_primary(const struct database *database,

@@ -12,31 +12,33 @@
 enum { BLOCKED_S = 10 };
 enum { ACCESS_DENIED = 1045, DENIED_BY_PLUGIN = 1698 };
 
-/* Whether the SQL thread's error is transient: a full disk or a lock. */
+/* Whether the SQL thread's error is transient. */
 static bool is_transient(uint64_t error, const char *text)
 {
-    static const unsigned transient[] = {3, 20, 1021, 1026, 1114, 1205, 1213};
+    static const unsigned transient[] = {
+        3,    20,   1021, 1026, 1114, /* a full disk */
+        1205, 1213,                   /* a lock */
+        5,    1037, 1041, 1135,       /* no memory, or no thread */
+        1053, 1317, 1927};            /* a shutdown, or KILL */
 
     for (size_t i = 0; i < sizeof transient / sizeof transient[0]; i++) {
         if (error == transient[i])
             return true;
     }
-    return strstr(text, "No space left") != NULL;
+    return strstr(text, "No space left") != NULL ||
+           strstr(text, "Too many open files") != NULL;
 }
 
-/* Whether that error concerns only a relay log from before a crash, which `follow` finishes and replaces:
- * its end is torn, or it has transactions that are still to be skipped (relay_log.h). */
-static bool is_of_old_log(const struct mysql_conn *conn,
-                          const struct driver_status *status)
+/* Whether that error concerns only the relay log, which `follow` finishes and replaces: it is damaged, or
+ * after a crash has transactions that are still to be skipped (relay_log.h). */
+static bool is_of_relay_log(const struct mysql_conn *conn)
 {
     const uint64_t error = mysql_conn_number(conn, "Last_SQL_Errno");
 
-    if (!mysql_source_is_stopped(conn, "IO"))
-        return false;
     if (error == MYSQL_OUT_OF_ORDER)
-        return strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") == 0;
-    return status->truncated &&
-           error == mysql_dialect_of(conn)->unreadable_errno;
+        return mysql_source_is_stopped(conn, "IO") &&
+               strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") == 0;
+    return error == mysql_dialect_of(conn)->unreadable_errno;
 }
 
 /* A standby that is not connected to its source cannot count the transactions it lacks. */
@@ -135,26 +137,28 @@ bool mysql_status_replication(const struct database *database,
     const uint64_t sql_errno = mysql_conn_number(conn, "Last_SQL_Errno");
     const uint64_t io_errno = mysql_conn_number(conn, "Last_IO_Errno");
     const bool io_stopped = mysql_source_is_stopped(conn, "IO");
+    const bool needs_new_log = is_of_relay_log(conn);
 
     snprintf(status->source, sizeof status->source, "%s",
              database_node(database, mysql_source_host(conn)));
     /* A transaction that can never be applied also means that the histories have diverged. */
     status->refused = io_errno == dialect->diverged_errno ||
-                      (sql_errno != 0 && !is_of_old_log(conn, status) &&
+                      (sql_errno != 0 && !needs_new_log &&
                        !is_transient(sql_errno, sql_error));
     status->takes_turns =
         status->refused && io_errno != dialect->diverged_errno;
     /* Starting again also gives the server the current password. */
     status->stopped =
         !status->refused &&
-        (io_stopped || mysql_source_has_old_port(database->ocf, conn) ||
+        (io_stopped || needs_new_log ||
+         mysql_source_has_old_port(database->ocf, conn) ||
          io_errno == ACCESS_DENIED || io_errno == DENIED_BY_PLUGIN ||
          (sql_errno == 0 && mysql_source_is_stopped(conn, "SQL")));
     add_lag(database->self, conn, &status->position, behind, lags);
     diagnose(database->ocf, conn, sql_error, strtoull(behind, NULL, 10),
              status);
     /* If the IO thread is stopped too, MariaDB would delete the relay log. */
-    return sql_errno != 0 && !status->refused && !io_stopped;
+    return sql_errno != 0 && !status->refused && !io_stopped && !needs_new_log;
 }
 
 void mysql_status_acks(struct mysql_session *session,

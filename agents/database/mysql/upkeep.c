@@ -11,6 +11,7 @@
 #include "agents/database/mysql/crash_marker.h"
 #include "agents/database/mysql/errant.h"
 #include "agents/database/mysql/events.h"
+#include "agents/database/mysql/harmless.h"
 #include "agents/database/mysql/import.h"
 #include "agents/database/mysql/logging.h"
 #include "agents/database/mysql/overrides.h"
@@ -106,7 +107,7 @@ static void tend_replication(struct mysql_session *session,
     retries = mysql_status_replication(database, conn, sql_error, status,
                                        &session->lags);
     if (turned_away || served)
-        mysql_site_tend_relay(ocf, turned_away, status);
+        mysql_site_weigh_refusal(ocf, turned_away, status);
     if (status->refused && !mysql_paths_has(ocf, MYSQL_IN_RUN, MYSQL_REFUSAL)) {
         ocf_log(ocf, LOG_WARNING, "replication cannot continue: %s",
                 status->trouble);
@@ -154,6 +155,12 @@ static int tend_standby(struct mysql_session *session,
     if (*mysql_source_host(conn) != '\0')
         tend_replication(session, sql_error, status);
     mysql_errant_add_filtered(ocf, status);
+    /* It has come after the position was read. */
+    if (status->refused && !status->stray && !status->foreign &&
+        mysql_harmless_may_exist(session))
+        return database_trouble(session->database,
+                                "a statement on this standby has just stopped "
+                                "replication");
     return status->refused ? mysql_backup_note_refusal(ocf) : 0;
 }
 
@@ -167,7 +174,9 @@ int mysql_upkeep(struct mysql_session *session, struct driver_status *status)
     mysql_account_refresh(session->database, conn);
     if (!read_state(conn))
         return mysql_session_fail(session, "cannot query the server");
-    rc = mysql_import_mark(session);
+    rc = mysql_harmless_drop(session);
+    if (rc == 0)
+        rc = mysql_import_mark(session);
     if (rc != 0)
         return rc;
     status->writable = mysql_conn_number(conn, "is_read_only") == 0;

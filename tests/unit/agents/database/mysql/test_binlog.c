@@ -275,6 +275,31 @@ static void forgotten_authors_are_not_the_tail(void **state)
     assert_int_equal(log.tail, tail);
 }
 
+static void only_listed_statements_are_harmless(void **state)
+{
+    static const char *const harmless[] = {
+        "FLUSH PRIVILEGES", "use `app`; flush\r\ntables t",
+        "/* tool */ FLUSH STATUS", "use `a``; b`; ANALYZE TABLE t /* xid=7 */",
+        "optimize /**/ tables`t`"};
+    static const char *const others[] = {"",
+                                         "BEGIN",
+                                         "FLUSHED",
+                                         "ANALYZE DELETE FROM t",
+                                         "REPAIR TABLE t",
+                                         "use `a``; FLUSH `; DROP TABLE t",
+                                         "use `FLUSH TABLES",
+                                         "/*! DROP TABLE */ flush",
+                                         "/*M! DROP TABLE */ flush",
+                                         "/*/ FLUSH */ DROP TABLE t",
+                                         "/* FLUSH"};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof harmless / sizeof *harmless; i++)
+        assert_true(mysql_binlog_is_harmless(harmless[i]));
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++)
+        assert_false(mysql_binlog_is_harmless(others[i]));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -285,6 +310,7 @@ int main(void)
         cmocka_unit_test(the_agents_probe_is_reversible),
         cmocka_unit_test(nothing_else_may_follow_the_tail),
         cmocka_unit_test(encrypted_log_has_no_tail),
+        cmocka_unit_test(only_listed_statements_are_harmless),
         cmocka_unit_test(last_commit_is_found_from_any_end),
     };
 

@@ -1,0 +1,478 @@
+#include "agents/database/mysql/harmless.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <syslog.h>
+
+#include "agents/database/mysql/account.h"
+#include "agents/database/mysql/backlog.h"
+#include "agents/database/mysql/errant.h"
+#include "agents/database/mysql/group.h"
+#include "agents/database/mysql/gtid_set.h"
+#include "agents/database/mysql/import.h"
+#include "agents/database/mysql/log_files.h"
+#include "agents/database/mysql/log_reset.h"
+#include "agents/database/mysql/logging.h"
+#include "agents/database/mysql/login.h"
+#include "agents/database/mysql/param.h"
+#include "agents/database/mysql/position.h"
+#include "agents/database/mysql/read_only.h"
+#include "agents/database/mysql/skipped.h"
+#include "agents/database/mysql/source.h"
+#include "agents/database/support/budget.h"
+#include "lib/buf.h"
+
+enum { FIRST_EVENT = 4, PAGE_EVENTS = 1000, ROUNDS = 4 };
+
+/* The errant transactions of one author: its numbers above `after`, up to `last`. */
+struct errants {
+    char author[POSITION_AUTHOR_BYTES];
+    uint64_t after, last;
+    bool received; /* from the source, not made here */
+};
+
+/* --- which they are --- */
+
+/* MariaDB: the GTIDs in the row of `state` without that author, as a position and as a value for
+ * gtid_binlog_state. The server takes the last of each domain for its newest. */
+static bool without_author(const struct mysql_conn *conn, const char *author,
+                           struct position *rest, struct buf *state)
+{
+    const size_t author_len = strlen(author);
+    char newest[MYSQL_GTID_BYTES];
+
+    for (const char *at = mysql_conn_text(conn, "all_gtids"); *at != '\0';) {
+        const size_t len = strcspn(at, ",");
+
+        if (strncmp(at, author, author_len) != 0 || at[author_len] != '-')
+            buf_printf(state, "%.*s,", (int)len, at);
+        at += len + (at[len] == ',');
+    }
+    if (!mysql_position_parse("", buf_text(state), rest))
+        return false;
+    mysql_position_newest(rest, newest);
+    buf_printf(state, "%s", newest);
+    return true;
+}
+
+static bool find_mariadb(const struct mysql_conn *conn, struct errants *errants)
+{
+    const struct position_part *stray, *head;
+    struct position all, rest;
+    struct buf state = {0};
+    bool known;
+
+    if (!mysql_dialect_position(conn, &all) ||
+        (stray = mysql_position_stray(&all)) == NULL)
+        return false;
+    known = without_author(conn, stray->author, &rest, &state);
+    buf_free(&state);
+    if (!known)
+        return false;
+    head = mysql_position_head(&rest, stray->author);
+    memcpy(errants->author, stray->author, sizeof errants->author);
+    errants->after = head != NULL ? head->last : 0;
+    errants->last = stray->last;
+    errants->received =
+        mysql_position_server_id(stray) != mysql_conn_number(conn, "id");
+    return true;
+}
+
+/* MySQL: a relay that has dropped GTIDs refuses the standbys that have them. */
+static void ask_relay(const struct mysql_session *session,
+                      struct errants *errants)
+{
+    struct mysql_conn *conn = session->conn, *relay;
+
+    if (!mysql_source_query(conn) ||
+        mysql_conn_number(conn, "Last_IO_Errno") !=
+            session->dialect->diverged_errno ||
+        strcmp(mysql_source_host(conn), LINK_TO_SERVER) == 0)
+        return;
+    relay = mysql_account_open_donor(
+        session->database, true,
+        database_node(session->database, mysql_source_host(conn)));
+    if (relay != NULL && mysql_dialect_state(relay)) {
+        snprintf(errants->author, sizeof errants->author, "%s",
+                 mysql_conn_text(relay, "id"));
+        errants->after = mysql_gtid_set_highest(
+            mysql_conn_text(relay, "all_gtids"), errants->author);
+        errants->received = true;
+    }
+    mysql_conn_close(relay);
+    mysql_conn_set_deadline(conn, session->database->deadline_ms);
+}
+
+static bool find_mysql(const struct mysql_session *session,
+                       struct errants *errants)
+{
+    struct mysql_conn *conn = session->conn;
+    struct position_part baseline;
+
+    if (link_is_set(session->ocf)) {
+        ask_relay(session, errants);
+        if (!mysql_dialect_state(conn))
+            return false;
+    }
+    const char *set = mysql_conn_text(conn, "all_gtids");
+
+    if (mysql_errant_is_beyond(session->ocf, conn, &baseline)) {
+        *errants = (struct errants){.after = baseline.last};
+        memcpy(errants->author, baseline.author, sizeof errants->author);
+    }
+    if (errants->author[0] == '\0')
+        return false;
+    errants->last = mysql_gtid_set_highest(set, errants->author);
+    /* The baseline does not tell tagged GTIDs from the others. */
+    return mysql_gtid_set_tagged(set, errants->author) == 0;
+}
+
+/* Needs the row of `state`, and leaves one, unless the connection is lost. */
+static bool find(const struct mysql_session *session, struct errants *errants)
+{
+    *errants = (struct errants){.last = 0};
+    return mysql_conn_number(session->conn, "is_read_only") != 0 &&
+           (mysql_conn_is_mariadb(session->conn)
+                ? find_mariadb(session->conn, errants)
+                : find_mysql(session, errants)) &&
+           errants->last > errants->after;
+}
+
+static bool has_any(const struct position *position,
+                    const struct errants *errants)
+{
+    return position_last(position, errants->author) > errants->after;
+}
+
+/* Adopted writes are history, and a demoted primary's log may have what its successor needs. */
+static bool record_allows(const struct record *record, const char *self,
+                          const struct errants *errants)
+{
+    const struct record_node *own = record_get(record, self);
+    const bool leads = strcmp(record->primary, self) == 0;
+
+    if (record->term == 0 || own == NULL || own->diverged || own->foreign ||
+        own->copies > 0 || has_any(&record->base, errants) ||
+        has_any(record_noted(record), errants) ||
+        has_any(&own->position, errants) || has_any(&own->received, errants))
+        return false;
+    return site_is_standby(record) ? !(leads && errants->received)
+                                   : !leads && !errants->received;
+}
+
+/* --- reading their statements --- */
+
+/* Whether the logs before that file are known to have none of them. */
+static bool begins_before(struct mysql_conn *conn, const char *path,
+                          const struct errants *errants)
+{
+    const char *file = mysql_conn_quote(conn, basename(path));
+    struct position start;
+
+    if (mysql_conn_is_mariadb(conn))
+        return mysql_conn_exec(
+                   conn, "SELECT IFNULL(BINLOG_GTID_POS(%s, 4), '?') AS start",
+                   file) &&
+               mysql_position_parse(mysql_conn_text(conn, "start"), "",
+                                    &start) &&
+               !has_any(&start, errants);
+    return mysql_conn_exec(conn, "SHOW BINLOG EVENTS IN %s LIMIT 1,1", file) &&
+           mysql_gtid_set_highest(mysql_conn_text(conn, "Info"),
+                                  errants->author) <= errants->after;
+}
+
+/* The server lists events slowly, but only it can read encrypted ones. */
+static uint64_t first_offset(const struct ocf *ocf, const char *path,
+                             const struct errants *errants)
+{
+    const struct smallfile_dir data = mysql_paths_data(ocf);
+    struct mysql_binlog log = {0};
+    size_t offset = FIRST_EVENT;
+
+    if (mysql_log_files_map(&data, path, MYSQL_BINLOG_HEADER_BYTES, &log)) {
+        offset = mysql_binlog_seek(&log, errants->author, errants->after);
+        mysql_log_files_unmap(&log);
+    }
+    return offset;
+}
+
+struct reading {
+    const struct errants *errants;
+    uint64_t awaited; /* the number whose statement is the next event, or 0 */
+    uint64_t proven;  /* the last number that was harmless */
+    uint64_t count;
+    bool harmful;
+};
+
+/* The current row is an event. A GTID is as "BEGIN GTID 0-1-7", or "SET ... 'UUID:7'". */
+static void read_event(const struct mysql_conn *conn, struct reading *reading)
+{
+    const char *type = mysql_conn_text(conn, "Event_type"),
+               *info = mysql_conn_text(conn, "Info");
+    char prefix[POSITION_AUTHOR_BYTES + 2];
+
+    if (reading->awaited != 0) {
+        reading->harmful = strncmp(type, "Query", strlen("Query")) != 0 ||
+                           !mysql_binlog_is_harmless(info);
+        if (reading->harmful)
+            return;
+        reading->proven = reading->awaited;
+        reading->awaited = 0;
+        reading->count++;
+    } else if (strcmp(type, "Gtid") == 0) {
+        snprintf(prefix, sizeof prefix,
+                 mysql_conn_is_mariadb(conn) ? " %s-" : "'%s:",
+                 reading->errants->author);
+        const char *gtid = strstr(info, prefix);
+        const uint64_t number =
+            gtid != NULL ? strtoull(gtid + strlen(prefix), NULL, 10) : 0;
+
+        if (number <= reading->errants->after)
+            return;
+        reading->awaited = number;
+        /* More than one statement may follow a BEGIN. */
+        reading->harmful =
+            mysql_conn_is_mariadb(conn) && strstr(info, "GTID ") != info;
+    }
+}
+
+static bool is_decided(const struct reading *reading)
+{
+    return reading->harmful || reading->proven >= reading->errants->last;
+}
+
+/* Each further page begins with the last event of the one before. */
+static bool read_file(const struct mysql_session *session, const char *path,
+                      struct reading *reading)
+{
+    struct mysql_conn *conn = session->conn;
+    uint64_t offset = first_offset(session->ocf, path, reading->errants);
+
+    for (int known = 0; !is_decided(reading); known = 1) {
+        if (!mysql_conn_exec(
+                conn, "SHOW BINLOG EVENTS IN %s FROM %" PRIu64 " LIMIT %d,%d",
+                mysql_conn_quote(conn, basename(path)), offset, known,
+                PAGE_EVENTS))
+            return false;
+        if (mysql_conn_number(conn, "Pos") == 0)
+            break;
+        do {
+            offset = mysql_conn_number(conn, "Pos");
+            read_event(conn, reading);
+        } while (!is_decided(reading) && mysql_conn_next(conn));
+        if (budget_is_spent(session->database, BUDGET_STOP))
+            return false;
+    }
+    return true;
+}
+
+/* Logs why not, without the statement, which may have a password. */
+static bool are_harmless(const struct mysql_session *session,
+                         const struct errants *errants)
+{
+    struct reading reading = {.errants = errants};
+    struct argv files = {0};
+    bool readable = false;
+    size_t i = mysql_log_files_list(session->conn, &files) ? files.count : 0;
+
+    while (i > 0 && !readable)
+        readable = begins_before(session->conn, files.words[--i], errants);
+    for (; readable && i < files.count && !is_decided(&reading); i++)
+        readable = read_file(session, files.words[i], &reading);
+    argv_free(&files);
+    /* MySQL's GTIDs may be in any order, or in no log. */
+    if (!reading.harmful && reading.proven == errants->last &&
+        (mysql_conn_is_mariadb(session->conn) ||
+         reading.count == errants->last - errants->after))
+        return true;
+    ocf_log(session->ocf, LOG_WARNING,
+            "the errant transaction %s%c%" PRIu64 " may have changed data: %s",
+            errants->author, mysql_conn_is_mariadb(session->conn) ? '-' : ':',
+            reading.harmful ? reading.awaited : errants->last,
+            reading.harmful ? "it is not FLUSH, ANALYZE TABLE or OPTIMIZE TABLE"
+                            : "the binary log cannot be read that far");
+    return false;
+}
+
+/* --- dropping them --- */
+
+/* MariaDB refuses a GTID whose number is taken. Usually that happens before its transaction begins, or
+ * rolls it back. But DDL and MyISAM's rows are applied by then, and would be applied again. */
+static bool has_unlogged_change(const struct mysql_conn *conn)
+{
+    const char *error = mysql_conn_text(conn, "Last_SQL_Error");
+
+    return mysql_conn_is_mariadb(conn) &&
+           mysql_conn_number(conn, "Last_SQL_Errno") == MYSQL_OUT_OF_ORDER &&
+           (strstr(error, "on query") != NULL ||
+            strstr(error, "Could not execute") != NULL);
+}
+
+/* Needs the row of `state`. */
+static bool list_remaining(struct mysql_conn *conn,
+                           const struct errants *errants, struct buf *gtids)
+{
+    struct position rest;
+
+    if (mysql_conn_is_mariadb(conn))
+        return without_author(conn, errants->author, &rest, gtids);
+    if (!mysql_conn_exec(conn,
+                         "SELECT GTID_SUBTRACT(@@GLOBAL.gtid_executed, "
+                         "CONCAT(%s, ':%" PRIu64 "-%" PRIu64 "')) AS gtids",
+                         mysql_conn_quote(conn, errants->author),
+                         errants->after + 1, errants->last))
+        return false;
+    buf_printf(gtids, "%s", mysql_conn_text(conn, "gtids"));
+    return true;
+}
+
+/* Received ones would come again from the relay log. Without a source, the node joins anew. */
+static bool forget_source(const struct mysql_session *session)
+{
+    return mysql_source_stop(session->ocf, session->conn, "") &&
+           mysql_conn_exec(session->conn, "RESET %s ALL",
+                           session->dialect->standby);
+}
+
+/* With replay stopped. True also if there are others by now, and nothing was done. The lock keeps
+ * MariaDB's root from writing. */
+static bool reset_without(const struct mysql_session *session,
+                          const struct errants *errants)
+{
+    const struct ocf *ocf = session->ocf;
+    struct mysql_conn *conn = session->conn;
+    struct buf gtids = {0};
+    struct errants now;
+    bool done;
+
+    if ((mysql_conn_is_mariadb(conn) &&
+         !mysql_conn_exec(conn, "FLUSH TABLES WITH READ LOCK")) ||
+        !mysql_dialect_state(conn))
+        return false;
+    if (!find(session, &now) || now.last != errants->last ||
+        now.after != errants->after || strcmp(now.author, errants->author) != 0)
+        return true;
+    done = list_remaining(conn, errants, &gtids) &&
+           (errants->received || mysql_errant_retire(ocf, conn, errants->author,
+                                                     errants->last) == 0) &&
+           mysql_skipped_rebase(ocf) == 0 && mysql_logging_end_term(ocf) == 0 &&
+           mysql_log_reset(ocf, conn, buf_text(&gtids));
+    buf_free(&gtids);
+    if (done)
+        ocf_log(ocf, LOG_NOTICE,
+                "this standby had logged statements that change no data, such "
+                "as FLUSH without LOCAL: its binary log was reset without "
+                "them. The old logs are kept as hotwarm.before-reset.*");
+    return done && mysql_conn_exec(conn, "UNLOCK TABLES") &&
+           (!errants->received || forget_source(session));
+}
+
+/* If the IO thread is stopped too, MariaDB would delete the relay log: a demotion applies that. */
+static bool resume_replay(const struct mysql_session *session)
+{
+    struct mysql_conn *conn = session->conn;
+
+    return mysql_conn_exec(conn, "UNLOCK TABLES") && mysql_source_query(conn) &&
+           (*mysql_source_host(conn) == '\0' ||
+            mysql_source_is_stopped(conn, "IO") ||
+            mysql_conn_exec(conn, "START %s SQL_THREAD",
+                            session->dialect->standby));
+}
+
+static bool pause_and_reset(const struct mysql_session *session,
+                            const struct errants *errants)
+{
+    struct mysql_conn *conn = session->conn;
+
+    if (!mysql_conn_exec(conn, "STOP %s SQL_THREAD",
+                         session->dialect->standby) ||
+        !mysql_source_query(conn))
+        return false;
+    if (has_unlogged_change(conn))
+        return mysql_errant_note_unlogged(session->ocf) == 0;
+    return reset_without(session, errants) && resume_replay(session);
+}
+
+static int postpone(const struct mysql_session *session, const char *why)
+{
+    return database_trouble(session->database,
+                            "cannot drop the GTIDs of statements that were "
+                            "logged on this standby yet: %s",
+                            why);
+}
+
+/* On a second connection: its end releases the lock, and a timeout leaves the first one usable. */
+static int drop(const struct mysql_session *session,
+                const struct errants *errants)
+{
+    struct mysql_session second = *session;
+    struct mysql_conn_failure failure;
+    int rc;
+
+    if (mysql_backlog_is_blocked(session->conn))
+        return postpone(session, "a client's lock blocks replay");
+    /* On an isolated server, such a statement still waits for an acknowledgement. */
+    if (!mysql_read_only_set(session->database, session->conn, 0))
+        return postpone(session, mysql_conn_error(session->conn));
+    second.conn = mysql_login_open(
+        session->ocf, budget_end_ms(session->database, BUDGET_PROGRESS),
+        &failure);
+    if (second.conn == NULL)
+        return postpone(session, failure.why);
+    rc = pause_and_reset(&second, errants)
+             ? 0
+             : postpone(session, mysql_conn_error(second.conn));
+    mysql_conn_close(second.conn);
+    return rc;
+}
+
+/* As mysql_harmless_drop. ENODATA: they stay. */
+static int examine(struct mysql_session *session, const struct errants *errants)
+{
+    struct record record;
+    /* A reset would hide imports and replayed logs. */
+    int rc = mysql_import_mark(session);
+
+    if (rc != 0)
+        return rc;
+    if (!mysql_group_read(session->database, &record))
+        return postpone(session, "the replica group does not answer");
+    if (!record_allows(&record, session->database->self, errants))
+        return ENODATA;
+    if (mysql_errant_note_replay(session->ocf, session->conn) != 0)
+        return 1;
+    if (mysql_errant_is_marked(session->ocf) || !are_harmless(session, errants))
+        return ENODATA;
+    rc = drop(session, errants);
+    if (rc == 0)
+        mysql_errant_after_drop(session->ocf, session->conn);
+    return rc;
+}
+
+int mysql_harmless_drop(struct mysql_session *session)
+{
+    struct errants errants;
+    int rc = 0;
+
+    for (int round = 0; rc == 0 && find(session, &errants); round++) {
+        rc = round < ROUNDS ? examine(session, &errants)
+                            : postpone(session, "more keep coming");
+        if (rc != 0 && rc != ENODATA)
+            return rc;
+        mysql_dialect_state(session->conn);
+    }
+    return *mysql_conn_text(session->conn, "id") != '\0'
+               ? 0
+               : mysql_session_fail(session, "cannot query the server");
+}
+
+bool mysql_harmless_may_exist(const struct mysql_session *session)
+{
+    struct errants errants;
+
+    return mysql_dialect_state(session->conn) && find(session, &errants) &&
+           !errants.received;
+}

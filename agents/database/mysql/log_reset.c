@@ -1,0 +1,163 @@
+#include "agents/database/mysql/log_reset.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agents/database/mysql/clients.h"
+#include "agents/database/mysql/dialect.h"
+#include "agents/database/mysql/gtid_set.h"
+#include "agents/database/mysql/log_files.h"
+#include "agents/database/mysql/user.h"
+#include "lib/mem.h"
+
+enum { PAUSE_MS = 5, REPLICAS_MS = 1000, PARSE_ERROR = 1064 };
+
+static const char GTIDS[] = "hotwarm.gtids", KEPT[] = "hotwarm.before-reset.";
+
+#define REPLICAS "command LIKE 'Binlog Dump%'"
+
+/* `error` is 0, or errno. */
+static bool succeeds(struct mysql_conn *conn, const char *file, int error)
+{
+    char text[MYSQL_ERROR_BYTES];
+
+    if (error == 0)
+        return true;
+    snprintf(text, sizeof text, "%s: %s", file, strerror(error));
+    mysql_conn_set_error(conn, text);
+    return false;
+}
+
+/* 0, or errno. Somebody may have deleted a log by hand. */
+static int replace_links(const struct argv *files)
+{
+    const char *first = files->words[0];
+    char name[MYSQL_PATH_BYTES];
+    const struct dirent *entry;
+    int error = 0;
+    DIR *dir;
+
+    snprintf(name, sizeof name, "%.*s", (int)(basename(first) - first), first);
+    dir = opendir(name);
+    if (dir == NULL)
+        return errno;
+    while ((entry = readdir(dir)) != NULL) {
+        if (strncmp(entry->d_name, KEPT, strlen(KEPT)) == 0)
+            unlinkat(dirfd(dir), entry->d_name, 0);
+    }
+    for (size_t i = 0; error == 0 && i < files->count; i++) {
+        snprintf(name, sizeof name, "%s%s", KEPT, basename(files->words[i]));
+        if (linkat(AT_FDCWD, files->words[i], dirfd(dir), name, 0) != 0 &&
+            errno != ENOENT)
+            error = errno;
+    }
+    closedir(dir);
+    return error;
+}
+
+static bool keep_logs(const struct ocf *ocf, struct mysql_conn *conn)
+{
+    struct argv files = {0};
+    struct as_user user;
+    int error;
+
+    if (!mysql_log_files_list(conn, &files))
+        return false;
+    error = mysql_user_begin(ocf, &user);
+    if (error == 0)
+        error = replace_links(&files);
+    as_user_end(&user);
+    argv_free(&files);
+    return succeeds(conn, KEPT, error);
+}
+
+/* One that lacks a part of the old logs cannot continue. */
+static void await_replicas(struct mysql_conn *conn)
+{
+    const uint64_t until_ms = ocf_now_ms() + REPLICAS_MS;
+
+    while (mysql_clients_count(conn, REPLICAS
+                               " AND state NOT LIKE '%has sent all%'") > 0 &&
+           ocf_now_ms() < until_ms)
+        poll(NULL, 0, PAUSE_MS);
+}
+
+/* MariaDB refuses to delete a log that a replica reads, and a replica connects again at once. */
+static bool exec_without_replicas(struct mysql_conn *conn,
+                                  const char *statement, const char *value)
+{
+    const uint64_t until_ms = ocf_now_ms() + REPLICAS_MS;
+
+    while (mysql_clients_end(conn, REPLICAS, until_ms)) {
+        if (mysql_conn_exec(conn, "%s%s", statement, value))
+            return true;
+        if (ocf_now_ms() >= until_ms)
+            break;
+        poll(NULL, 0, PAUSE_MS);
+    }
+    return false;
+}
+
+static bool empty_log(struct mysql_conn *conn)
+{
+    if (mysql_conn_is_mariadb(conn))
+        return exec_without_replicas(conn, "RESET MASTER", "");
+    return mysql_conn_exec(conn, "RESET BINARY LOGS AND GTIDS") ||
+           (mysql_conn_errno(conn) == PARSE_ERROR &&
+            mysql_conn_exec(conn, "RESET MASTER"));
+}
+
+/* Changes no GTID if the log was not emptied, or has them already. */
+static bool set_gtids(struct mysql_conn *conn, const char *quoted)
+{
+    if (mysql_conn_is_mariadb(conn))
+        return mysql_dialect_state(conn) &&
+               (*mysql_conn_text(conn, "all_gtids") != '\0' ||
+                exec_without_replicas(conn,
+                                      "SET GLOBAL gtid_binlog_state=", quoted));
+    return mysql_conn_exec(conn,
+                           "SET GLOBAL gtid_purged=CONCAT('+', "
+                           "GTID_SUBTRACT(%s, @@GLOBAL.gtid_executed))",
+                           quoted) &&
+           mysql_clients_kill(conn, REPLICAS) &&
+           mysql_conn_exec(conn, "FLUSH LOCAL ENGINE LOGS");
+}
+
+bool mysql_log_reset_finish(const struct ocf *ocf, struct mysql_conn *conn)
+{
+    char *gtids;
+    bool done;
+
+    if (!mysql_paths_has(ocf, MYSQL_IN_DATA, GTIDS))
+        return true;
+    const struct smallfile_dir data = mysql_paths_data(ocf);
+
+    gtids = mem_calloc(1, MYSQL_GTID_SET_BYTES);
+    done = smallfile_read(&data, GTIDS, gtids, MYSQL_GTID_SET_BYTES)
+               ? set_gtids(conn, mysql_conn_quote(conn, gtids))
+               : succeeds(conn, GTIDS, EIO);
+    free(gtids);
+    /* Otherwise all GTIDs would count as an import. */
+    return done &&
+           succeeds(conn, MYSQL_PURGED,
+                    smallfile_remove(&data, MYSQL_PURGED)) &&
+           succeeds(conn, GTIDS, smallfile_remove(&data, GTIDS));
+}
+
+bool mysql_log_reset(const struct ocf *ocf, struct mysql_conn *conn,
+                     const char *gtids)
+{
+    await_replicas(conn);
+    if (!keep_logs(ocf, conn))
+        return false;
+    const struct smallfile_dir data = mysql_paths_data(ocf);
+
+    return succeeds(conn, GTIDS, smallfile_write(&data, GTIDS, gtids)) &&
+           empty_log(conn) && mysql_log_reset_finish(ocf, conn);
+}
