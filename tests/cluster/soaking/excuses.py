@@ -5,7 +5,7 @@ import re
 JOINED = re.compile("pacemaker-controld.* -> S_(NOT_DC|INTEGRATION)")
 RECOVERS = re.compile("database system was (interrupted|not properly)|InnoDB: Starting crash recovery|"
                       "Starting XA crash recovery|# Server initialized")
-RECOVERED = re.compile("consistent recovery state reached|[Rr]eady (to accept|for connections)|the program has ended")
+RECOVERED = re.compile("consistent recovery state reached|[Rr]eady (to accept|for connections)")
 
 # A fault is (node, name). These take the node's vote, its server, or its membership.
 AWAY = {"off", "freeze", "cut", "standby", "kill corosync", "pause corosync"}
@@ -77,6 +77,11 @@ class Situation:
                 self.members = set(re.findall(r"node (\S+) \d+ member(?!\S*closed)", text))
             case _ if JOINED.search(text):
                 self.end(who, "off", "kill corosync")
+            case _ if "state: the daemon has ended" in text:
+                self.end(who, "pause hotwarmd")
+            case _ if "db: the program has ended" in text:
+                self.end(who, "pause server")
+                self.recovering.discard(who)
             case _ if RECOVERS.search(text):
                 self.recovering.add(who)
             case _ if RECOVERED.search(text):
