@@ -24,6 +24,8 @@ struct kept {
     uint32_t layout, bytes;
     bool promoted, tuned;
     struct core_tuning tuning;
+    uint64_t
+        helper_due_ns; /* no restart for a lost hotwarm-lanes before then */
     struct lease lease;
 };
 

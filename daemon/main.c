@@ -37,6 +37,7 @@ enum {
     MAIN_AHEAD_LOG = 16 * 1024 * 1024,
     MAIN_REPLIES = 512 * 1024, /* some 2,000 small writes in a step */
     MAIN_TRAIL = 32768,
+    MAIN_HELPER_MS = 60000,
     MAIN_SILENCE_MS = 300,
     MAIN_BEGIN_MS = 20 /* somebody waits at a terminal for it to be ready */
 };
@@ -215,15 +216,26 @@ static void log_state(struct hotwarmd *d, const struct core_status *status)
         log_info("ready (role: %s)", role);
 }
 
+/* Only a new process may start hotwarm-lanes. One that keeps dying must not use up the
+ * supervisor's restarts. */
+static void replace_helper(struct hotwarmd *d)
+{
+    const uint64_t now_ns = clock_monotonic_ns();
+
+    if (d->kept->layout == 0 || now_ns < d->kept->helper_due_ns ||
+        !lanes_have_lost_helper(&d->ring.lanes))
+        return;
+    d->kept->helper_due_ns = now_ns + MAIN_HELPER_MS * 1000000ull;
+    end(d, 1);
+}
+
 /* The loop turns: so it is alive, and what it says of itself is fresh. */
 static void on_alive(void *data)
 {
     struct hotwarmd *d = data;
     struct core_status status;
 
-    /* Only a new process may start that helper. */
-    if (d->options.kept_fd >= 0 && lanes_have_lost_helper(&d->ring.lanes))
-        end(d, 1);
+    replace_helper(d);
     linkio_say(&d->link, "alive");
     core_status(d->core, &status);
     if (!d->why_told || strcmp(status.why, d->why) != 0) {
