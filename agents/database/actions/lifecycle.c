@@ -366,6 +366,29 @@ static int report_unserving(const struct action *action)
     return OCF_RUNNING_PROMOTED;
 }
 
+static void begin_monitor(struct action *action, struct ocf *ocf)
+{
+    contact_begin(action, ocf);
+    action->database.purpose = DATABASE_TO_TEND;
+}
+
+/* Somebody may have ended the agent's session, so a primary fails only if a new one fails too. */
+static enum failover_result monitor_primary(struct action *action)
+{
+    const struct failover_out *out = &action->failover.out;
+    enum failover_result result = failover_monitor_primary(&action->failover);
+
+    if (result == FAILOVER_FAILED && !out->opened &&
+        (out->state == HEALTH_UNKNOWN || out->state == HEALTH_PRIMARY) &&
+        !budget_is_spent(&action->database, BUDGET_QUICK)) {
+        ocf_log(action->ocf, LOG_NOTICE, "asking again, in a new session");
+        action_end(action);
+        begin_monitor(action, action->ocf);
+        result = failover_monitor_primary(&action->failover);
+    }
+    return role_publish(action, result, true);
+}
+
 static int check_server(struct ocf *ocf, struct tally_lags *lags)
 {
     struct program_seen program;
@@ -388,14 +411,10 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
         return program.promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
     if (!program.promoted && fast_is_wanted(ocf))
         turn_yield(true);
-    contact_begin(&action, ocf);
-    action.database.purpose = DATABASE_TO_TEND;
+    begin_monitor(&action, ocf);
     halt_note_question(ocf);
-    result =
-        program.promoted
-            ? role_publish(&action, failover_monitor_primary(&action.failover),
-                           true)
-            : heed_reinit(&action, monitor_standby(&action));
+    result = program.promoted ? monitor_primary(&action)
+                              : heed_reinit(&action, monitor_standby(&action));
     if (result != FAILOVER_FAILED)
         halt_note_answer(ocf);
     const bool primary =
@@ -569,9 +588,10 @@ static void prepare_promotion(struct action *action)
     enum failover_result result;
 
     demotion_find_successor(node);
-    if (strcmp(node, action->self) != 0 &&
-        !(role_is_held(action->ocf) &&
-          failover_is_choice_outdated(&action->failover, node)))
+    if (role_is_held(action->ocf) &&
+        failover_is_choice_outdated(&action->failover, node))
+        return;
+    if (strcmp(node, action->self) != 0)
         role_tell(action->ocf, ROLE_LOST);
     result = failover_prepare(&action->failover, node);
     if (action->failover.out.state != HEALTH_UNKNOWN)

@@ -78,28 +78,10 @@ static void format_names(const struct pgsql_session *session,
         names[0] = '\0';
 }
 
-/* Starts a commit that waits for a standby if commits do. NULL with a reason. */
-static struct pgsql_conn *start_probe_commit(
-    const struct pgsql_session *session)
-{
-    char why[PGSQL_CONN_WHY_BYTES] = "";
-    struct pgsql_conn *conn = pgsql_session_connect(session, "postgres", why);
-
-    if (conn != NULL && pgsql_conn_query(conn, "SET synchronous_commit = on") &&
-        pgsql_conn_send(conn,
-                        "SELECT pg_logical_emit_message(true, 'hotwarm', '')"))
-        return conn;
-    ocf_reason(session->ocf, "cannot query the server: %s",
-               conn != NULL ? pgsql_conn_error(conn) : why);
-    pgsql_conn_close(conn);
-    return NULL;
-}
-
 /* Makes every commit wait. Returns when a probe commit does wait, and no WAL sender can
  * release it. */
-static int hold_commits(struct pgsql_session *session)
+static int hold_with(struct pgsql_session *session, struct pgsql_conn *probe)
 {
-    struct pgsql_conn *probe = NULL;
     bool waits = false;
 
     if (!pgsql_session_set(session, "synchronous_standby_names",
@@ -108,12 +90,11 @@ static int hold_commits(struct pgsql_session *session)
         return pgsql_session_change_failed(
             session, "cannot set synchronous_standby_names");
     while (!waits && !budget_is_spent(session->database, BUDGET_WAIT)) {
-        if (probe == NULL || pgsql_conn_is_done(probe)) {
-            pgsql_conn_close(probe);
-            probe = start_probe_commit(session);
-        }
-        if (probe == NULL)
-            return 1;
+        if (pgsql_conn_is_done(probe) &&
+            !pgsql_conn_send(
+                probe, "SELECT pg_logical_emit_message(true, 'hotwarm', '')"))
+            return OCF_FAIL(session->ocf, 1, "cannot query the server: %s",
+                            pgsql_conn_error(probe));
         waits = PGSQL_CONN_HOLDS(
             session->conn,
             "(SELECT wait_event FROM pg_stat_activity WHERE pid = %d) = "
@@ -127,11 +108,25 @@ static int hold_commits(struct pgsql_session *session)
     if (waits)
         pgsql_conn_query(session->conn, "SELECT pg_terminate_backend(%d)",
                          pgsql_conn_pid(probe));
-    pgsql_conn_close(probe);
     if (!waits)
         ocf_reason(session->ocf, "synchronous_standby_names did not take "
                                  "effect in time: see the server's log");
     return waits ? 0 : 1;
+}
+
+/* A server that has no connection left for the probe stays as it is. */
+static int hold_commits(struct pgsql_session *session)
+{
+    char why[PGSQL_CONN_WHY_BYTES] = "";
+    struct pgsql_conn *probe = pgsql_session_connect(session, "postgres", why);
+    const int rc =
+        probe != NULL && pgsql_conn_query(probe, "SET synchronous_commit = on")
+            ? hold_with(session, probe)
+            : database_trouble(session->database, "cannot query the server: %s",
+                               probe != NULL ? pgsql_conn_error(probe) : why);
+
+    pgsql_conn_close(probe);
+    return rc;
 }
 
 /* Whether a commit that satisfies the list `old` also satisfies `names`, of format_names. */
