@@ -29,7 +29,14 @@
 #include "lib/buf.h"
 #include "lib/ctl.h"
 
-enum { RECONNECT_MS = 1000, CONNECT_MS = 100 };
+enum {
+    RECONNECT_MS = 1000,
+    CONNECT_MS = 100,
+    DAY_MS = 86400000,
+    DAILY_LAPSES = 20
+};
+
+#define LAPSED "the lease has lapsed: clients wait until it is renewed (%s)"
 
 /* On the record's channel. */
 #define VACANT "vacant"
@@ -46,6 +53,8 @@ struct resident {
     /* Since the last grant that came in time: the wait for nftables, and whether a request has failed. */
     uint64_t filter_ms;
     bool refused;
+    unsigned lapses;
+    uint64_t day_ends_ms;
     pid_t step;
     bool explained;
 };
@@ -127,15 +136,23 @@ static void explain_transactions(struct resident *resident)
             resident->guard.why_no_ring);
 }
 
-static void explain_lapse(const struct resident *resident)
+/* A lease that keeps lapsing must not push the failovers out of the history. */
+static void explain_lapse(struct resident *resident)
 {
-    incident_note(resident->ocf, EVENT_CLOSED,
-                  "the lease has lapsed: clients wait until it is renewed (%s)",
-                  resident->filter_ms > resident->core.order.lease_ms / 2
-                      ? "nftables was busy"
-                  : resident->refused
-                      ? "no majority of the voters has granted it"
-                      : "this node or its voters were too slow");
+    const char *why = resident->filter_ms > resident->core.order.lease_ms / 2
+                          ? "nftables was busy"
+                      : resident->refused
+                          ? "no majority of the voters has granted it"
+                          : "this node or its voters were too slow";
+
+    if (ocf_now_ms() >= resident->day_ends_ms) {
+        resident->day_ends_ms = ocf_now_ms() + DAY_MS;
+        resident->lapses = 0;
+    }
+    if (resident->lapses++ < DAILY_LAPSES)
+        incident_note(resident->ocf, EVENT_CLOSED, LAPSED, why);
+    else
+        ocf_log(resident->ocf, LOG_WARNING, LAPSED, why);
 }
 
 static void perform(struct resident *resident, struct resident_effect effect,

@@ -368,6 +368,7 @@ static bool work(struct step *step, const struct record *record, bool promoted)
             action->ocf,
             "Pacemaker's configuration allows no node to be promoted");
         result = failover_demote(failover, false);
+        events_note_demotion(action, result);
     } else {
         result = failover_step(failover, promoted, &step->lease);
     }
