@@ -130,6 +130,9 @@ static const char *find_obstacle(struct step *step, const char *primary)
     struct action *action = &step->action;
     bool succeeds = strcmp(primary, action->self) != 0;
 
+    if (!succeeds && !action->failover.out.writable &&
+        (step->facts & STEP_UNRANKED) != 0)
+        return "Pacemaker would not promote it again";
     if (!is_well(action->ocf) ||
         (succeeds && !await_backlog(&action->failover) &&
          !is_well(action->ocf)))

@@ -551,7 +551,7 @@ static enum failover_result tend_server(struct failover *failover,
                  status.writable;
     if (claims && claim(failover, &record) != 0)
         return FAILOVER_UNKNOWN;
-    if (!promoted && has_handed_over(failover, &record) &&
+    if (!promoted && lease->managed && has_handed_over(failover, &record) &&
         abandon_move(failover, &record) != 0)
         return FAILOVER_UNKNOWN;
     /* The primary's clients wait for its order; and a standby must not wait for a silent source. */
