@@ -348,7 +348,12 @@ int mysql_start_server(const struct database *database, bool replaced)
     if (code == OCF_SUCCESS)
         code = prepare_data(ocf, mysql, replaced, &argv);
     argv_free(&argv);
-    return code == OCF_SUCCESS ? mysql_start_launch(ocf) : code;
+    if (code != OCF_SUCCESS)
+        return code;
+    code = mysql_start_launch(ocf);
+    if (code != OCF_SUCCESS)
+        mysql_start_note_failure(ocf);
+    return code;
 }
 
 int mysql_start_again(const struct database *database)
