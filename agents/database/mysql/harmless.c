@@ -415,7 +415,7 @@ static int drop(const struct mysql_session *session,
     if (mysql_backlog_is_blocked(session->conn))
         return postpone(session, "a client's lock blocks replay");
     /* On an isolated server, such a statement still waits for an acknowledgement. */
-    if (!mysql_read_only_set(session->database, session->conn, 0))
+    if (!mysql_read_only_set(session->database, session->conn))
         return postpone(session, mysql_conn_error(session->conn));
     second.conn = mysql_login_open(
         session->ocf, budget_end_ms(session->database, BUDGET_PROGRESS),
