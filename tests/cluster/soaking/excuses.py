@@ -20,7 +20,7 @@ class Situation:
         self.nodes = [f"node{n + 1}" for n in range(nodes)]
         self.kind, self.servers = kind, set(self.nodes[:servers])
         self.faults, self.broken_pairs, self.recovering, self.fenceable = set(), set(), set(), set()
-        self.record, self.members = {}, set()
+        self.record, self.members, self.failed_once = {}, set(), set()
 
     def end(self, node=None, *names):
         self.faults = {fault for fault in self.faults if node not in (None, fault[0]) or names and fault[1] not in names}
@@ -31,6 +31,8 @@ class Situation:
     def begin(self, nodes, name):
         for node in nodes.split("+"):
             self.faults.add((node, "off" if name == "power" else name))
+            if name in NO_SERVER | {"power", "kill server"}:
+                self.failed_once.add(node)
             if FENCEABLE.match(name):
                 self.fenceable.add(node)
 
@@ -79,7 +81,7 @@ class Situation:
                 self.end(who, "off", "kill corosync")
             case _ if "state: the daemon has ended" in text:
                 self.end(who, "pause hotwarmd")
-            case _ if "db: the program has ended" in text:
+            case _ if re.search("db: the program (has ended|hangs, and is killed)", text):
                 self.end(who, "pause server")
                 self.recovering.discard(who)
             case _ if RECOVERS.search(text):
@@ -109,9 +111,9 @@ class Situation:
 
     def excuse(self, to_be_fenced, next_primary, after_outage):
         """For a moment of a gap. The arguments tell how that gap goes on, and how it began."""
-        if self.allows_no_service():
+        if self.allows_no_service() or after_outage and self.having({"maintenance"}):
             return "no_service"
         lost = to_be_fenced & (self.fenceable | self.having({"off"}))
-        if lost and after_outage or self.record.get("primary") in lost and not self.is_leased():
+        if lost and (after_outage or self.record.get("primary") in lost | self.failed_once and not self.is_leased()):
             return "fencing"
         return "recovery" if next_primary in self.recovering else None
