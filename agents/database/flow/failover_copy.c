@@ -65,12 +65,18 @@ static bool may_rewind(const struct failover *failover,
     return !position_has(&other.position, &own->position);
 }
 
+/* A server without health may only be unmonitored. */
 static bool answers(const struct failover *failover,
                     const struct record *record, const char *name)
 {
     const struct record_node *node = record_get(record, name);
 
-    return node != NULL && failover->policy.answers[node - record->nodes];
+    if (node == NULL)
+        return false;
+    return failover->policy.absent[node - record->nodes]
+               ? failover->try_port(failover->online_context, name) ==
+                     FAILOVER_PORT_OPEN
+               : failover->policy.answers[node - record->nodes];
 }
 
 static void allow_rewind(const struct failover *failover, bool allowed)
@@ -211,8 +217,9 @@ static enum failover_result begin_copy(struct failover *failover,
         if (own->copies == 0)
             forget_copy(failover);
         note_cause(failover, own, decision);
-        /* A source that is down or still starts may yet become the primary. */
-        if (is_for_promotion(decision) && answers(failover, &record, source))
+        /* A source that is down or busy may yet become the primary. */
+        if (failover->driver->allow_rewind != NULL &&
+            is_for_promotion(decision) && answers(failover, &record, source))
             allow_rewind(failover, false);
         if (own->copies > 0)
             return FAILOVER_DONE;
