@@ -370,6 +370,8 @@ static bool work(struct step *step, const struct record *record, bool promoted)
         incident_note_closing(
             action->ocf,
             "Pacemaker's configuration allows no node to be promoted");
+        /* With the role, a server whose report fails would open again in its term. */
+        role_tell(action->ocf, ROLE_LOST);
         result = failover_demote(failover, false);
         events_note_demotion(action, result);
     } else {
