@@ -51,6 +51,7 @@ struct node {
     uint64_t fenced_at;   /* its power was last cut by fencing; 0: never */
     bool connected;       /* was given CONNECTED, and not DISCONNECTED since */
     uint32_t connections; /* of all its lives */
+    bool resumes; /* its next process keeps the promotion (daemon/kept.h) */
     bool stopping;        /* was given LEAVE */
     bool holding;         /* its clients' commands, until world_settle */
     bool older;           /* its build is (older.h) */

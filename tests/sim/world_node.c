@@ -76,6 +76,8 @@ void world_boot(struct world *world, struct node *node)
                      node->id, rc);
         return;
     }
+    if (node->resumes)
+        core_resume(node->core);
     core_status(node->core, &node->status);
     core_configuration(node->core, &node->config, NULL);
     world_trace(world, node, "boot pid %u %s last %" PRIu64 " P %" PRIu64,
@@ -129,6 +131,8 @@ void world_crash(struct world *world, struct node *node, uint64_t down)
     world_trace(world, node, "crash, %zu disk effects open", node->disk.count);
     world_count(world, node);
     crash_disk(world, node);
+    node->resumes = world->options.mode == CORE_HOT && !node->off &&
+                    core_is_wanted(node->core);
     core_close(node->core);
     node->core = NULL;
     net_leave(&world->net, node->index);
