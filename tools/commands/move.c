@@ -68,7 +68,8 @@ static struct {
     char token[TOKEN_BYTES];
     const char *node;
     struct record_store_conn store;
-    bool listed; /* in the replica group, so the agents remove it */
+    bool listed;  /* in the replica group, so the agents remove it */
+    bool redated; /* its date is an early one */
     uint64_t dated_ms;
 } held;
 
@@ -101,9 +102,9 @@ static bool renew(void)
 {
     struct buf xml = {0};
 
-    if (held.listed) {
+    if (held.listed)
         list_constraint();
-    } else if (ocf_now_ms() - held.dated_ms >= RENEW_MS) {
+    if (held.redated && ocf_now_ms() - held.dated_ms >= RENEW_MS) {
         add_expiry(&xml, EXPIRY_S);
         change("--modify", buf_text(&xml));
     }
@@ -146,7 +147,9 @@ static int constrain(const char *id, const json_t *resource, uint64_t timeout_s,
                    "<expression id='%s-score' attribute='master-%s' "
                    "operation='defined'/>",
                    id, tree_get_text(resource, "name"));
-    add_expiry(&xml, EXPIRY_S + (held.listed ? timeout_s : 0));
+    /* A ban may stop the last instance whose monitor could remove it. */
+    held.redated = bans || !held.listed;
+    add_expiry(&xml, EXPIRY_S + (held.redated ? 0 : timeout_s));
     buf_printf(&xml, "</rule></rsc_location>");
     const int code = change("--create", buf_text(&xml));
 

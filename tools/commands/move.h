@@ -7,7 +7,7 @@
  *
  *   If this process dies or is suspended, the constraint ends within 30 s. That of a database is
  *   removed by its agents (agents/database/node/moves.h); for older ones, it also has a late expiry date.
- *   Any other has an early date, which this process renews.
+ *   A ban, and that of any other resource, has an early date, which this process renews.
  *
  * INVARIANTS (tests/cluster/answers, tests/cluster/dead-moves)
  *   Success means that the resource serves on that node without the constraint; for a
