@@ -22,11 +22,16 @@ enum {
 };
 
 /* Not of a connection, because the drivers open their own. */
-static bool prompt, silent;
+static bool prompt, silent, awaits_election;
 
 void record_store_be_prompt(void)
 {
     prompt = true;
+}
+
+void record_store_await_election(void)
+{
+    awaits_election = true;
 }
 
 void record_store_open(struct record_store_conn *store, const char *group,
@@ -81,9 +86,37 @@ static bool answers_reads(const struct record_store_conn *store, uint64_t ms)
     return answers;
 }
 
+static bool status_has(const struct record_store_conn *store, const char *line)
+{
+    static const char *const argv[] = {"HOTWARM", "STATUS"};
+    char path[RECORD_STORE_PATH_BYTES];
+    struct redisReply *reply;
+
+    snprintf(path, sizeof path, "%s/%s.ctl", paths_run_dir(), store->group);
+    ctl_ask(path, soon_ms(store, RECORD_STORE_PROMPT_MS), 2, argv, &reply);
+    const bool has = strstr(record_store_text(reply), line) != NULL;
+
+    freeReplyObject(reply);
+    return has;
+}
+
+static bool is_worth_waiting(const struct record_store_conn *store,
+                             uint64_t sent_ms)
+{
+    if (answers_reads(store, RECORD_STORE_PROMPT_MS - DOUBT_MS))
+        return true;
+    if (!awaits_election || ocf_now_ms() >= sent_ms + ELECTION_MS ||
+        !status_has(store, "\nquorate:1"))
+        return false;
+    silent = false;
+    return true;
+}
+
 static int run_command(struct record_store_conn *store, size_t argc,
                        const char *const *argv)
 {
+    const uint64_t sent_ms = ocf_now_ms();
+
     if (silent && !answers_reads(store, RETEST_MS))
         return ETIMEDOUT;
     int rc = ctl_command(store->ctl,
@@ -91,7 +124,7 @@ static int run_command(struct record_store_conn *store, size_t argc,
                          argc, argv, &store->reply);
 
     while (rc == ETIMEDOUT && ocf_now_ms() < store->deadline_ms &&
-           answers_reads(store, RECORD_STORE_PROMPT_MS - DOUBT_MS))
+           is_worth_waiting(store, sent_ms))
         rc = ctl_await(store->ctl, soon_ms(store, DOUBT_MS), &store->reply);
     return rc;
 }
@@ -99,19 +132,8 @@ static int run_command(struct record_store_conn *store, size_t argc,
 /* A replica refuses writes until it has renewed its promotion, which may have happened just now. */
 static bool is_renewing(const struct record_store_conn *store)
 {
-    static const char *const argv[] = {"HOTWARM", "STATUS"};
-    char path[RECORD_STORE_PATH_BYTES];
-    struct redisReply *reply = NULL;
-
-    snprintf(path, sizeof path, "%s/%s.ctl", paths_run_dir(), store->group);
-    if (strstr(store->reply->str, "READONLY") != NULL)
-        ctl_ask(path, soon_ms(store, RECORD_STORE_PROMPT_MS), 2, argv, &reply);
-    const bool renews =
-        strstr(record_store_text(reply), "\nresuming:1") != NULL ||
-        strstr(record_store_text(reply), "\nopen:1") != NULL;
-
-    freeReplyObject(reply);
-    return renews;
+    return strstr(store->reply->str, "READONLY") != NULL &&
+           (status_has(store, "\nresuming:1") || status_has(store, "\nopen:1"));
 }
 
 /* After a failure: whether to try again. A replica without a majority renews nothing. */

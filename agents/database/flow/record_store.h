@@ -57,6 +57,9 @@ void record_store_close(struct record_store_conn *store);
 enum { RECORD_STORE_PROMPT_MS = 2500 };
 void record_store_be_prompt(void);
 
+/* An exception to that: while the local replica has quorum, an election gets 10 s. */
+void record_store_await_election(void);
+
 /* A key of keys.h, which lasts to the end of the block. `name` is NULL if it has only one place. */
 const char *record_store_key(char key[GROUP_KEY_BYTES], const char *format,
                              const char *resource, const char *name);
