@@ -51,7 +51,7 @@ static void print_room(const json_t *absentee)
     if (tree_has(absentee, "room_ms"))
         buf_printf(&text, ". It begins to expire in %.1f hours",
                    (double)tree_get_number(absentee, "room_ms") / 3600000);
-    text_paragraph(TEXT_PLAIN, "Away: ", "%s %s.",
+    text_paragraph(TEXT_PLAIN, "Log: ", "%s %s.",
                    tree_get_text(absentee, "name"), buf_text(&text));
     buf_free(&text);
 }
@@ -60,7 +60,7 @@ void retained_print(const json_t *tree)
 {
     TREE_EACH (absentee, tree, "absentees") {
         if (tree_get_flag(absentee, "needs_copy"))
-            text_paragraph(TEXT_DOUBTFUL, "Away: ",
+            text_paragraph(TEXT_DOUBTFUL, "Log: ",
                            "%s will need a full copy: the log that it needs "
                            "has been removed.",
                            tree_get_text(absentee, "name"));

@@ -72,6 +72,15 @@ static void advance(struct retention_member *member,
         member->position = *reported;
 }
 
+static bool is_connected(const struct survey *survey, const char *name)
+{
+    for (size_t i = 0; i < survey->lags->count; i++) {
+        if (strcmp(survey->lags->list[i].node, name) == 0)
+            return true;
+    }
+    return false;
+}
+
 static enum retention_presence find_presence(const struct survey *survey,
                                              size_t index)
 {
@@ -86,10 +95,8 @@ static enum retention_presence find_presence(const struct survey *survey,
         return RETENTION_AWAY;
     if (state == HEALTH_STREAMING)
         return RETENTION_FOLLOWS;
-    for (size_t i = 0; i < survey->lags->count; i++) {
-        if (strcmp(survey->lags->list[i].node, name) == 0)
-            return RETENTION_RETURNS;
-    }
+    if (is_connected(survey, name))
+        return RETENTION_RETURNS;
     return state == HEALTH_UNKNOWN || state == HEALTH_STALLED ||
                    state == HEALTH_PRIMARY
                ? RETENTION_AWAY
@@ -198,12 +205,17 @@ static bool is_unmonitored(const struct survey *survey, const char *name)
 static void report_member(const struct survey *survey,
                           struct retention_member *member, struct buf *details)
 {
+    const struct record_node *node = record_get(&survey->record, member->name);
+
     if (member->presence == RETENTION_FOLLOWS)
         member->given_up = false;
-    if (member->presence != RETENTION_AWAY || member->kept == RETENTION_UNKNOWN)
+    if (member->presence == RETENTION_FOLLOWS ||
+        member->kept == RETENTION_UNKNOWN || (node != NULL && node->copies > 0))
         return;
     if (member->kept == RETENTION_GONE && !member->given_up) {
-        if (is_unmonitored(survey, member->name))
+        /* A standby may have received more than it has applied. */
+        if (is_connected(survey, member->name) ||
+            is_unmonitored(survey, member->name))
             return;
         incident_note(survey->action->ocf, EVENT_GIVEN_UP,
                       "%s is given up: the log that it needs has been removed, "

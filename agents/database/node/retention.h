@@ -9,7 +9,7 @@
  *
  *      0 4:3000148,3:977 node2
  *
- *   For each member that is away, it adds a line to its details (details.h):
+ *   For each member that neither follows nor is being copied, it adds a line to its details (details.h):
  *
  *      retained KEPT ROOM_BYTES ROOM_MS NAME      as in struct retention_member
  *

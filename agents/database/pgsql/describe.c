@@ -100,7 +100,6 @@ static const char all_settings[] =
     "OR passed_limit) OR name = 'max_wal_senders' AND setting = '20' "
     "AND given ~ '^(2[1-9]|[3-9][0-9]|[0-9]{3,})$' "
     "OR name = 'wal_keep_size' AND source = 'command line' "
-    "AND given !~ '^ *(0+ *([kMGT]?B)?|1 *GB|1024 *(MB)?) *$' "
     "OR name = 'synchronous_commit' AND (given ~* 'remote_apply') <> "
     "coalesce((SELECT setting ~* 'remote_apply' FROM pg_file_settings "
     "WHERE lower(name) = 'synchronous_commit' AND " PGSQL_PATHS_NOT_REPEATED

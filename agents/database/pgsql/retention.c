@@ -15,6 +15,7 @@ enum {
     DEFAULT_MB = 1024, /* as in `hotwarm-postgresql run` */
     /* Or a tenth of the disk. The precondition disk-space then still holds. */
     RESERVE_MB = 10 * 1024,
+    SWITCHOVER_MB = 64, /* a shutdown must not remove what the standbys need */
     LAG_FACTOR = 8,
     WAIT_MS = 5000
 };
@@ -86,6 +87,8 @@ static bool read_limits(const struct pgsql_session *session,
         *pgsql_conn_text(conn, column) != '\0' ? theirs : DEFAULT_MB;
     limits->least =
         theirs > 0 ? theirs : MIN(DEFAULT_MB, steady(space / 4, limits->now));
+    if (theirs <= 0 && cap >= 0)
+        limits->least = MIN(limits->least, MAX(cap, SWITCHOVER_MB));
     limits->most =
         MIN(steady(spare / 2, limits->now), cap >= 0 ? cap : INT32_MAX);
     limits->most = MAX(limits->most, limits->least);
@@ -98,11 +101,11 @@ static bool read_limits(const struct pgsql_session *session,
 
 /* A rewind needs the source's WAL from the fork. It has the earlier WAL itself. */
 static int64_t measure(const struct position *own,
-                       const struct position *theirs, uint64_t oldest)
+                       const struct retention_member *member, uint64_t oldest)
 {
     for (size_t i = 0; i < own->count; i++) {
         const struct position_part *part =
-            position_find(theirs, own->parts[i].author);
+            position_find(&member->position, own->parts[i].author);
 
         if (part == NULL)
             continue;
@@ -111,7 +114,9 @@ static int64_t measure(const struct position *own,
         return from < oldest ? RETENTION_GONE
                              : (int64_t)(MAX(own->parts[0].last, from) - from);
     }
-    return theirs->count > 0 ? RETENTION_GONE : RETENTION_UNKNOWN;
+    return member->presence == RETENTION_AWAY && member->position.count > 0
+               ? RETENTION_GONE
+               : RETENTION_UNKNOWN;
 }
 
 static int64_t need_of(const struct retention_member *member,
@@ -183,8 +188,8 @@ void pgsql_retention_tend(void *context, struct retention *retention)
     if (!read_limits(session, &limits))
         return;
     for (size_t i = 0; i < retention->count; i++)
-        retention->members[i].kept = measure(
-            retention->own, &retention->members[i].position, limits.wal.oldest);
+        retention->members[i].kept =
+            measure(retention->own, &retention->members[i], limits.wal.oldest);
     if (limits.unread && choose(retention, &limits) != limits.now &&
         pgsql_config_prepare_reload(&session->paths, session->conn))
         read_limits(session, &limits);

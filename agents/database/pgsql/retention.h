@@ -4,7 +4,8 @@
  *   The server applies that setting at each checkpoint, so the WAL is bounded even while no monitor
  *   runs. `space` is what the disk of pg_wal would have free without any WAL.
  *
- *      least   the administrator's wal_keep_size. If that is 0: 1 GB, or a quarter of the space
+ *      least   the administrator's wal_keep_size. If that is 0: 1 GB, a quarter of the space, or
+ *              max_slot_wal_keep_size, whichever is less
  *      most    half of the space beyond max_wal_size and a reserve; at most max_slot_wal_keep_size
  *
  *   A member that does not replicate gets the most, until the server has removed WAL that it needs.
