@@ -1,5 +1,5 @@
-/* page commands|limits: a part of docs/commands.md, made from the code: the table
- * of all commands, or that of the limits. run-page holds the page against it. */
+/* page commands|limits: a part of docs/commands.md, made from the code: the list
+ * of all commands, or the table of the limits. run-page holds the page against it. */
 #include <err.h>
 #include <stdio.h>
 #include <string.h>
@@ -29,18 +29,13 @@ static const char *const titles[] = {
     [CATALOG_HOTWARM] = "Locks",
 };
 
-/* Within a table a | has to be escaped. */
-static void print_cell(const char *text)
-{
-    for (; *text != '\0'; text++)
-        printf(*text == '|' ? "\\|" : "%c", *text);
-}
-
 static void print_row(const struct catalog_row *row)
 {
-    printf("| `%s%s", row->name, row->arguments[0] == '\0' ? "" : " ");
-    print_cell(row->arguments);
-    printf("` | %s | %s |\n", row->summary, row->differs);
+    printf("- `%s%s%s`", row->name, row->arguments[0] == '\0' ? "" : " ",
+           row->arguments);
+    if (row->differs[0] != '\0')
+        printf(": %s. %s", row->summary, row->differs);
+    putchar('\n');
 }
 
 static void print_commands(void)
@@ -48,14 +43,13 @@ static void print_commands(void)
     const struct catalog_row *row;
 
     for (int group = 0; group < CATALOG_GROUPS; group++) {
-        printf("%s### %s\n\n| command | does | differs from Redis 7 |\n"
-               "|---|---|---|\n",
-               group == 0 ? "" : "\n", titles[group]);
+        printf("%s### %s\n\n", group == 0 ? "" : "\n", titles[group]);
         for (size_t at = 0; (row = catalog_at(at)) != NULL; at++) {
             if ((int)row->group == group)
                 print_row(row);
         }
     }
+    putchar('\n');
 }
 
 /* ---- limits ---- */
