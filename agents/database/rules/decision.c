@@ -19,6 +19,19 @@ static bool has_diverged(const struct record *record, uint64_t term,
            !position_has(&record->base, position);
 }
 
+/* Whether only new authors have added to the base. A MySQL server keeps its author as a standby, so more writes
+ * of an old one may have been made by hand. */
+static bool continues_base(const struct position *base,
+                           const struct position *position)
+{
+    for (size_t i = 0; i < base->count; i++) {
+        if (position_last(position, base->parts[i].author) >
+            base->parts[i].last)
+            return false;
+    }
+    return position_has(position, base);
+}
+
 /* A standby that was left behind goes on replicating from the old primary. When that follows the new one, the
  * standby gets this term's writes without having joined. */
 static bool has_node_diverged(const struct record *record,
@@ -27,7 +40,7 @@ static bool has_node_diverged(const struct record *record,
 {
     return has_diverged(record, node->term, position) &&
            !(node->unbroken == record->term &&
-             position_has(position, &record->base));
+             continues_base(&record->base, position));
 }
 
 /* The donor may have been replaced as primary since the copy began, and the copy may have begun

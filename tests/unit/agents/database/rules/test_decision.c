@@ -72,6 +72,8 @@ static void a_standby_diverges_only_by_dropped_writes(void **state)
     assert_false(diverges_after_promotion("3:25,2:20,1:10"));
     given(MOVED "node c 1 - 1:10\n\nunbroken c 2\n");
     assert_false(diverges_after_promotion("3:25,2:20,1:10"));
+    given(MOVED "node c 2 member 1:10\n");
+    assert_true(diverges_after_promotion("3:25,2:21,1:10"));
     given(MOVED "node c 1 - 1:10\n");
     assert_true(diverges_after_promotion("1:11"));
     given(
