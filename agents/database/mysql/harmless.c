@@ -8,7 +8,7 @@
 #include <syslog.h>
 
 #include "agents/database/mysql/account.h"
-#include "agents/database/mysql/backlog.h"
+#include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/errant.h"
 #include "agents/database/mysql/group.h"
 #include "agents/database/mysql/gtid_set.h"
@@ -337,8 +337,25 @@ static bool forget_source(const struct mysql_session *session)
                            session->dialect->standby);
 }
 
-/* With replay stopped. True also if there are others by now, and nothing was done. The lock keeps
- * MariaDB's root from writing. */
+/* Keeps MariaDB's root from writing. Replay, and perhaps a failover, wait for this. */
+static bool lock_writes(const struct mysql_session *session)
+{
+    static const char lock[] = "FLUSH TABLES WITH READ LOCK";
+    struct mysql_conn *conn = session->conn;
+
+    if (mysql_dialect_exec(conn, lock))
+        return true;
+    if (mysql_conn_errno(conn) != MYSQL_LOCK_TIMEOUT)
+        return false;
+    ocf_log(session->ocf, LOG_WARNING,
+            "a lock keeps this standby from dropping errant GTIDs: "
+            "disconnecting its clients");
+    return mysql_clients_kill(conn, MYSQL_CLIENTS_ALL
+                              " AND user<>'" MYSQL_LOGIN_USER "'") &&
+           mysql_dialect_exec(conn, lock);
+}
+
+/* With replay stopped. True also if there are others by now, and nothing was done. */
 static bool reset_without(const struct mysql_session *session,
                           const struct errants *errants)
 {
@@ -348,8 +365,7 @@ static bool reset_without(const struct mysql_session *session,
     struct errants now;
     bool done;
 
-    if ((mysql_conn_is_mariadb(conn) &&
-         !mysql_conn_exec(conn, "FLUSH TABLES WITH READ LOCK")) ||
+    if ((mysql_conn_is_mariadb(conn) && !lock_writes(session)) ||
         !mysql_dialect_state(conn))
         return false;
     if (!find(session, &now) || now.last != errants->last ||
@@ -404,6 +420,20 @@ static int postpone(const struct mysql_session *session, const char *why)
                             why);
 }
 
+/* A file that cannot be written may stay so, and this node would never report its position. */
+static int weigh_failure(const struct mysql_session *session)
+{
+    const char *error = mysql_conn_error(session->conn);
+
+    if (mysql_conn_errno(session->conn) != 0 ||
+        mysql_log_reset_is_pending(session->ocf))
+        return postpone(session, error);
+    ocf_log(session->ocf, LOG_WARNING,
+            "cannot reset the binary log, so the errant transactions stay: %s",
+            error);
+    return ENODATA;
+}
+
 /* On a second connection: its end releases the lock, and a timeout leaves the first one usable. */
 static int drop(const struct mysql_session *session,
                 const struct errants *errants)
@@ -412,7 +442,7 @@ static int drop(const struct mysql_session *session,
     struct mysql_conn_failure failure;
     int rc;
 
-    if (mysql_backlog_is_blocked(session->conn))
+    if (mysql_clients_count(session->conn, MYSQL_CLIENTS_BLOCKED_REPLAY) > 0)
         return postpone(session, "a client's lock blocks replay");
     /* On an isolated server, such a statement still waits for an acknowledgement. */
     if (!mysql_read_only_set(session->database, session->conn))
@@ -422,9 +452,7 @@ static int drop(const struct mysql_session *session,
         &failure);
     if (second.conn == NULL)
         return postpone(session, failure.why);
-    rc = pause_and_reset(&second, errants)
-             ? 0
-             : postpone(session, mysql_conn_error(second.conn));
+    rc = pause_and_reset(&second, errants) ? 0 : weigh_failure(&second);
     mysql_conn_close(second.conn);
     return rc;
 }
@@ -441,6 +469,10 @@ static int examine(struct mysql_session *session, const struct errants *errants)
     if (!mysql_group_read(session->database, &record))
         return postpone(session, "the replica group does not answer");
     if (!record_allows(&record, session->database->self, errants))
+        return ENODATA;
+    /* MariaDB would also forget this author's adopted writes. */
+    if (mysql_conn_is_mariadb(session->conn) &&
+        position_find(&record.base, errants->author) != NULL)
         return ENODATA;
     if (mysql_errant_note_replay(session->ocf, session->conn) != 0)
         return 1;

@@ -129,12 +129,17 @@ static bool set_gtids(struct mysql_conn *conn, const char *quoted)
            mysql_conn_exec(conn, "FLUSH LOCAL ENGINE LOGS");
 }
 
+bool mysql_log_reset_is_pending(const struct ocf *ocf)
+{
+    return mysql_paths_has(ocf, MYSQL_IN_DATA, GTIDS);
+}
+
 bool mysql_log_reset_finish(const struct ocf *ocf, struct mysql_conn *conn)
 {
     char *gtids;
     bool done;
 
-    if (!mysql_paths_has(ocf, MYSQL_IN_DATA, GTIDS))
+    if (!mysql_log_reset_is_pending(ocf))
         return true;
     const struct smallfile_dir data = mysql_paths_data(ocf);
 

@@ -22,7 +22,8 @@
 bool mysql_log_reset(const struct ocf *ocf, struct mysql_conn *conn,
                      const char *gtids);
 
-/* Does nothing unless a reset was interrupted. */
+/* Whether a reset was interrupted; finishes it, if so. */
+bool mysql_log_reset_is_pending(const struct ocf *ocf);
 bool mysql_log_reset_finish(const struct ocf *ocf, struct mysql_conn *conn);
 
 #endif
