@@ -556,7 +556,9 @@ static enum failover_result join(struct failover *failover,
     if (decision.verdict == VERDICT_GO &&
         would_join_in_vain(failover, decision.node, status)) {
         failover->out.state = HEALTH_STALLED;
-        failover_explain(failover, "no connection to %s", decision.node);
+        failover_explain(failover, "no connection to %s%s%s", decision.node,
+                         status->trouble[0] != '\0' ? "; " : "",
+                         status->trouble);
         result = FAILOVER_WAITS;
     } else if (decision.verdict == VERDICT_GO) {
         rc = failover_write_record(failover, STATE_ON_JOIN, record,
