@@ -147,7 +147,8 @@ static void add_settings(struct mysql_conn *conn, bool writable,
     }
 }
 
-/* trx_started is in the system's time zone. */
+/* Pools keep transactions open that have only read: those must not make a restart refuse. trx_started is in
+ * the system's time zone. */
 static void add_statements(struct mysql_conn *conn, struct details *details)
 {
     mysql_conn_exec(conn, "SET SESSION time_zone=SYSTEM");
@@ -156,7 +157,8 @@ static void add_statements(struct mysql_conn *conn, struct details *details)
         "SELECT id, GREATEST(time, IFNULL(TIMESTAMPDIFF(SECOND, trx_started, "
         "NOW()), 0)) AS age, user AS account, db AS db_name, LEFT(info, 1024) "
         "AS text FROM information_schema.processlist LEFT JOIN "
-        "information_schema.innodb_trx ON trx_mysql_thread_id=id WHERE %s AND "
+        "information_schema.innodb_trx ON trx_mysql_thread_id=id AND "
+        "trx_rows_modified>0 WHERE %s AND "
         "(info IS NOT NULL OR trx_id IS NOT NULL) AND command <> 'Killed' AND "
         "id <> CONNECTION_ID() HAVING age >= %d ORDER BY age DESC LIMIT %d",
         MYSQL_CLIENTS_ALL, DETAILS_LONG_S, DETAILS_STATEMENTS);
