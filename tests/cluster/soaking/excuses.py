@@ -116,4 +116,6 @@ class Situation:
         lost = to_be_fenced & (self.fenceable | self.having({"off"}))
         if lost and (after_outage or self.record.get("primary") in lost | self.failed_once and not self.is_leased()):
             return "fencing"
+        if self.record.get("primary") in self.having({"freeze"}) and not self.is_leased():
+            return "fencing"  # also if it wakes first
         return "recovery" if next_primary in self.recovering else None
