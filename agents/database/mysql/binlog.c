@@ -57,6 +57,29 @@ bool mysql_binlog_is_closed(const struct mysql_binlog *log)
            (log->bytes[MAGIC_BYTES + FLAGS_AT] & IN_USE) == 0;
 }
 
+/* query body: thread (4)  time (4)  schema's length (1)  error (2)  variables' length (2)
+ *             variables  schema  0  statement */
+enum {
+    QUERY = 2,
+    SCHEMA_LENGTH_AT = BODY_AT + 8,
+    VARIABLES_LENGTH_AT = BODY_AT + 11,
+    VARIABLES_AT = BODY_AT + 13
+};
+
+static bool is_query(const unsigned char *event, size_t length,
+                     const char *start)
+{
+    size_t at;
+
+    if (event[TYPE_AT] != QUERY || length < VARIABLES_AT)
+        return false;
+    at = VARIABLES_AT + (size_t)event[SCHEMA_LENGTH_AT] + 1 +
+         event[VARIABLES_LENGTH_AT] +
+         ((size_t)event[VARIABLES_LENGTH_AT + 1] << 8);
+    return at + strlen(start) <= length &&
+           strncasecmp((const char *)event + at, start, strlen(start)) == 0;
+}
+
 /* --- MariaDB ---
  *
  *   GTID body: number (8)  domain (4)  flags (1)
@@ -108,6 +131,24 @@ static bool is_shared(const struct mysql_binlog *log, size_t at,
     return *proof > at;
 }
 
+/* Whether the file has nothing but probes from that offset to its end. */
+static bool has_only_probes(const struct mysql_binlog *log, size_t at)
+{
+    size_t length;
+
+    while ((length = event_length(log, at)) > 0) {
+        if (log->bytes[at + TYPE_AT] != MARIADB_GTID)
+            return false;
+        at += length;
+        length = event_length(log, at);
+        if (length == 0 ||
+            !is_query(log->bytes + at, length, MYSQL_BINLOG_MARIADB_PROBE))
+            return false;
+        at += length;
+    }
+    return at == log->size;
+}
+
 void mysql_binlog_scan_mariadb(struct mysql_binlog *log,
                                const struct position *history)
 {
@@ -134,21 +175,23 @@ void mysql_binlog_scan_mariadb(struct mysql_binlog *log,
             log->shares = true;
             continue;
         }
-        if ((event[GTID_FLAGS_AT] & (TRANSACTIONAL | DDL)) != TRANSACTIONAL)
-            log->irreversible = NOT_TRANSACTIONAL;
         if (log->tail == 0) {
             log->tail = at;
             snprintf(log->name, sizeof log->name, "%s-%" PRIu64, gtid.author,
                      gtid.last);
         }
+        if (has_only_probes(log, at)) {
+            log->probes = at;
+            return;
+        }
+        if ((event[GTID_FLAGS_AT] & (TRANSACTIONAL | DDL)) != TRANSACTIONAL)
+            log->irreversible = NOT_TRANSACTIONAL;
     }
 }
 
 /* --- MySQL ---
  *
  *   GTID body:  flags (1)  UUID (16)  number (8)
- *   query body: thread (4)  time (4)  schema's length (1)  error (2)  variables' length (2)
- *               variables  schema  0  statement
  *
  *   A write that InnoDB has prepared is: GTID, the query BEGIN, changes, XID. One to a table
  *   without transactions ends with the query COMMIT instead. DDL has no BEGIN, except for
@@ -156,7 +199,6 @@ void mysql_binlog_scan_mariadb(struct mysql_binlog *log,
  */
 
 enum mysql_event {
-    QUERY = 2,
     INTVAR = 5,
     RAND = 13,
     USER_VAR = 14,
@@ -174,10 +216,7 @@ enum mysql_event {
 enum {
     UUID_AT = BODY_AT + 1,
     UUID_BYTES = 16,
-    NUMBER_AT = UUID_AT + UUID_BYTES,
-    SCHEMA_LENGTH_AT = BODY_AT + 8,
-    VARIABLES_LENGTH_AT = BODY_AT + 11,
-    VARIABLES_AT = BODY_AT + 13
+    NUMBER_AT = UUID_AT + UUID_BYTES
 };
 
 /* Where in a write the scan is. */
@@ -198,20 +237,6 @@ static uint64_t gtid_number(const unsigned char *event, size_t length,
             return 0;
     }
     return read64(event + NUMBER_AT);
-}
-
-static bool is_query(const unsigned char *event, size_t length,
-                     const char *start)
-{
-    size_t at;
-
-    if (event[TYPE_AT] != QUERY || length < VARIABLES_AT)
-        return false;
-    at = VARIABLES_AT + (size_t)event[SCHEMA_LENGTH_AT] + 1 +
-         event[VARIABLES_LENGTH_AT] +
-         ((size_t)event[VARIABLES_LENGTH_AT + 1] << 8);
-    return at + strlen(start) <= length &&
-           strncasecmp((const char *)event + at, start, strlen(start)) == 0;
 }
 
 /* With GTIDs, the server lets no statement change both kinds of table. */

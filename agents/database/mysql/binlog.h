@@ -19,12 +19,18 @@
 /* The magic and the first event's header. A file must be longer. */
 enum { MYSQL_BINLOG_HEADER_BYTES = 23 };
 
+/* It changes nothing, and can be cut off: crash recovery would log a DROP TABLE again. No other name can follow
+ * RESTRICT. */
+#define MYSQL_BINLOG_MARIADB_PROBE                                             \
+    "DROP VIEW IF EXISTS mysql.hotwarm_nothing RESTRICT"
+
 /* The caller sets `bytes` and `size`, and zeroes the rest. */
 struct mysql_binlog {
     const unsigned char *bytes;
     size_t size;
     size_t head;    /* the end of the first event */
     size_t tail;    /* the first write that the history lacks; 0: none */
+    size_t probes;  /* MariaDB: the probes that end the tail; 0: none */
     uint64_t first; /* MySQL: the number in that write's GTID */
     char name[POSITION_AUTHOR_BYTES + 24]; /* for a file with the tail */
     bool shares; /* MariaDB: it has a write of the history */

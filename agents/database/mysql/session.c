@@ -27,7 +27,7 @@
 #include "agents/database/support/startup.h"
 #include "lib/mem.h"
 
-enum { CONNECT_MS = 2000 };
+enum { CONNECT_MS = 2000, RECONSIDER_MS = 250 };
 
 static const char STARTING[] = "the server is starting or recovering its data";
 
@@ -176,6 +176,23 @@ int mysql_session_await(struct mysql_session *session)
     return mysql_session_await_until(session, session->database->progress_ms);
 }
 
+/* Another node may be promoted meanwhile, and the recovery would commit the tail before the next monitor. */
+static int await_recovery(struct mysql_session *session)
+{
+    const struct database *database = session->database;
+
+    while (ocf_now_ms() + RECONSIDER_MS < database->progress_ms) {
+        const int rc =
+            mysql_session_await_until(session, ocf_now_ms() + RECONSIDER_MS);
+
+        if (rc != EBUSY || strcmp(database->trouble, STARTING) != 0)
+            return rc;
+        if (mysql_start_reconsider(database) != 0)
+            return 1;
+    }
+    return mysql_session_await(session);
+}
+
 static int try_start(struct mysql_session *session, bool replaced)
 {
     struct program_seen program;
@@ -186,7 +203,7 @@ static int try_start(struct mysql_session *session, bool replaced)
         rc = mysql_start_server(session->database, replaced);
     if (rc != OCF_SUCCESS)
         return rc;
-    rc = mysql_session_await(session);
+    rc = await_recovery(session);
     return rc == 0 || rc == EBUSY ? OCF_SUCCESS : OCF_ERR_GENERIC;
 }
 

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <poll.h>
 
+#include "agents/database/mysql/binlog.h"
 #include "agents/database/mysql/dialect.h"
 #include "agents/database/mysql/login.h"
 
@@ -64,7 +65,10 @@ bool mysql_sync_write(const struct database *database, struct mysql_conn *conn,
  * which the probe provides. A standby with a full disk never does. */
 bool mysql_sync_probe(const struct database *database, struct mysql_conn *conn)
 {
-    return mysql_sync_write(database, conn, "sql_log_bin=1", MYSQL_EMPTY_WRITE);
+    return mysql_sync_write(database, conn, "sql_log_bin=1",
+                            mysql_conn_is_mariadb(conn)
+                                ? MYSQL_BINLOG_MARIADB_PROBE
+                                : MYSQL_EMPTY_WRITE);
 }
 
 uint64_t mysql_sync_standbys(struct mysql_conn *conn)

@@ -413,7 +413,8 @@ static int truncate_log(const struct smallfile_dir *data, const char *name,
 static const char *keep_logs(const struct ocf *ocf,
                              const struct smallfile_dir *data,
                              const struct note *note,
-                             const struct position *history, bool mysql,
+                             const struct position *history,
+                             const struct position *reported, bool mysql,
                              bool cut)
 {
     struct mysql_binlog last[LAST_FILES] = {{.size = 0}};
@@ -423,15 +424,20 @@ static const char *keep_logs(const struct ocf *ocf,
 
     if (index == NULL)
         return NO_INDEX;
-    name = mysql ? pop_line(index, &(size_t){strlen(index)}) : NULL;
+    name = pop_line(index, &(size_t){strlen(index)});
     why = mysql ? find_prepared(data, name, note, history, &last[0])
                 : find_tail(data, index, history, last);
+    /* A position that goes back would look like a restore. */
+    if (why == NULL && last[0].probes > 0 && !position_has(history, reported))
+        why = "the node has reported some of them as committed";
     if (why == NULL)
         why = save_all(ocf, data, last);
     for (size_t i = 0; i < LAST_FILES; i++)
         mysql_log_files_unmap(&last[i]);
-    if (why == NULL && name != NULL && cut)
-        error = truncate_log(data, name, last[0].tail);
+    const size_t size = mysql ? last[0].tail : last[0].probes;
+
+    if (why == NULL && size > 0 && cut)
+        error = truncate_log(data, name, size);
     free(index);
     return error != 0 ? strerror(error) : why;
 }
@@ -455,7 +461,9 @@ static enum mysql_tail keep(const struct database *database,
         return MYSQL_TAIL_NEEDED;
     if (!is_dispensable(record_get(&record, database->self)))
         return MYSQL_TAIL_STAYS;
-    why = keep_logs(ocf, &data, &note, &record.base, mysql, cut);
+    why =
+        keep_logs(ocf, &data, &note, &record.base,
+                  record_had(record_get(&record, database->self)), mysql, cut);
     if (why != NULL && *why != '\0')
         ocf_log(ocf, LOG_WARNING,
                 "cannot roll back the last writes of this old primary: %s",

@@ -9,7 +9,8 @@
  *   MariaDB truncates its log by itself (init_rpl_role=SLAVE). That may include the last
  *   acknowledged commits, because InnoDB flushes a commit late. So the cut is safe only after
  *   another node was promoted with all of those. A primary notes the index of its binary log,
- *   which a stopped server cannot tell.
+ *   which a stopped server cannot tell. The server refuses if DDL follows a prepared write, so
+ *   the agent first cuts its own probes off the end.
  *
  *   MySQL has no such option, so the agent truncates the last file, after the last write that
  *   the new primary has. A note tells whether it may. The truncation is the only change:

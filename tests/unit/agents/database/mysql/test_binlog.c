@@ -275,6 +275,26 @@ static void forgotten_authors_are_not_the_tail(void **state)
     assert_int_equal(log.tail, tail);
 }
 
+static void only_probes_at_the_end_are_cut(void **state)
+{
+    static const char probe[] = MYSQL_BINLOG_MARIADB_PROBE;
+    static const char *const statements[] = {probe, probe, "DROP VIEW v"};
+    struct file file = begin();
+    const size_t first = file.size;
+
+    (void)state;
+    for (size_t i = 0; i < sizeof statements / sizeof *statements; i++) {
+        struct mysql_binlog log = {.bytes = file.bytes};
+
+        add(&file, MARIADB_GTID, 19)[0] = (unsigned char)(i + 1);
+        add_query(&file, statements[i]);
+        log.size = file.size;
+        mysql_binlog_scan_mariadb(&log, &(struct position){0});
+        assert_int_equal(log.probes, statements[i] == probe ? first : 0);
+        assert_int_equal(log.irreversible == NULL, statements[i] == probe);
+    }
+}
+
 static void only_listed_statements_are_harmless(void **state)
 {
     static const char *const harmless[] = {
@@ -310,6 +330,7 @@ int main(void)
         cmocka_unit_test(the_agents_probe_is_reversible),
         cmocka_unit_test(nothing_else_may_follow_the_tail),
         cmocka_unit_test(encrypted_log_has_no_tail),
+        cmocka_unit_test(only_probes_at_the_end_are_cut),
         cmocka_unit_test(only_listed_statements_are_harmless),
         cmocka_unit_test(last_commit_is_found_from_any_end),
     };
