@@ -199,6 +199,7 @@ agent_PROGRAMS += hotwarm-rewind-filter.so
 hotwarm_rewind_filter_so_SOURCES = agents/database/pgsql/rewind_filter.c
 hotwarm_rewind_filter_so_CFLAGS = -std=gnu11 $(WARN_CFLAGS) -fPIC
 hotwarm_rewind_filter_so_LDFLAGS = -shared
+hotwarm_rewind_filter_so_LDADD = $(DLOPEN_LIBS)
 
 # Between two sites.
 agent_PROGRAMS += hotwarm-link
