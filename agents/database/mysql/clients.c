@@ -79,9 +79,9 @@ bool mysql_clients_await(struct mysql_conn *conn, const char *which,
 bool mysql_clients_await_rollbacks(struct mysql_conn *conn, uint64_t until_ms)
 {
     while (mysql_conn_count(
-               conn, "SELECT COUNT(*) FROM information_schema.innodb_trx WHERE "
-                     "trx_state='ROLLING BACK' AND trx_mysql_thread_id>0") >
-           0) {
+               conn,
+               "SELECT COUNT(*) FROM information_schema.innodb_trx WHERE "
+               "trx_state='ROLLING BACK' AND trx_mysql_thread_id>0") > 0) {
         if (ocf_now_ms() >= until_ms)
             return false;
         poll(NULL, 0, REFRESH_MS);
