@@ -251,10 +251,17 @@ static void on_alive(void *data)
         d, on_alive, &d->alive);
 }
 
+/* The supervisor orders a stop on its link. A hot replica that left without that order would take
+ * its node's databases with it, so it only restarts. */
 static int32_t on_signal(int32_t signal, void *data)
 {
+    struct hotwarmd *d = data;
+
     (void)signal;
-    ask(data, CORE_LEAVE);
+    if (d->kept->layout != 0)
+        end(d, 1);
+    else
+        ask(d, CORE_LEAVE);
     return 0;
 }
 

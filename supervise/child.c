@@ -19,6 +19,7 @@
 #include "lib/newer_calls.h"
 #include "lib/privilege.h"
 #include "lib/result.h"
+#include "lib/stall.h"
 #include "supervise/timer.h"
 
 struct child {
@@ -203,8 +204,10 @@ static void take_message(struct child *child,
         child->alive_at_ms = timer_now_ms();
         child->silence_ms = 0;
     }
-    if (message->kind == LINK_READY)
+    if (message->kind == LINK_READY) {
         child->ready = true;
+        child->silent_told = false;
+    }
     if (message->kind == LINK_FAILED)
         timer_arm(&child->farewell, CHILD_FAREWELL_MS);
     child->calls->said(child->context, message);
@@ -257,6 +260,15 @@ static void renew_tls(struct child *child)
 
 /* ---- silence ---- */
 
+static bool is_loading(const struct child *child)
+{
+    struct stall stall = {.state = STALL_NONE};
+
+    if (!child->ready)
+        stall_look(child->process.pid, &stall);
+    return stall.running > 0 || stall.state == STALL_DISK;
+}
+
 static void child_on_tick(void *context)
 {
     struct child *child = context;
@@ -264,7 +276,9 @@ static void child_on_tick(void *context)
     uint64_t passed = now - child->ticked_at_ms;
 
     child->ticked_at_ms = now;
-    if (child->ready)
+    if (is_loading(child))
+        child->silence_ms = 0;
+    else
         child->silence_ms +=
             passed < 2 * child->tick_ms ? passed : 2 * child->tick_ms;
     read_link(child);

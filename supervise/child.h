@@ -5,9 +5,8 @@
  *
  *     its process descriptor   the end of the process, at once
  *     the link                 what it says (lib/link.h)
- *     silence                  no "alive" for hang_timeout_ms, once it has
- *                              said "ready" (before that it reads its disk,
- *                              as long as that takes)
+ *     silence                  no "alive" for hang_timeout_ms. Before "ready",
+ *                              work on the processor or the disk counts too
  *
  *   What the daemon inherits, and nothing else:
  *
@@ -67,7 +66,7 @@ struct child_settings {
 
 struct child_calls {
     void (*said)(void *context, const struct link_message *message);
-    void (*silent)(void *context);                               /* once */
+    void (*silent)(void *context); /* once before "ready", once after */
     void (*ended)(void *context, const struct process_end *end); /* once */
 };
 

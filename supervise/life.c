@@ -165,7 +165,7 @@ static void life_on_silent(void *context)
 {
     struct life *life = context;
 
-    if (life->state != SERVING)
+    if (life->state != SERVING && life->state != RESTARTING)
         return;
     log_err("%s: the daemon (pid %d) has given no sign of life for %" PRIu32
             " ms: killing it",
@@ -203,7 +203,9 @@ static void check_memory_kill(struct life *life, const struct process_end *end)
         process_memory_kills() == life->memory_kills)
         return;
     log_err("%s: %s", life->settings.options->group, text);
-    take_reason(life, text);
+    life->memory_kills = process_memory_kills();
+    if (life->state == STARTING || !may_restart(life))
+        take_reason(life, text);
 }
 
 static void life_on_ended(void *context, const struct process_end *end)

@@ -25,7 +25,7 @@ libsupervise_a_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS) \
 	-DHOTWARM_DAEMON='"$(sbindir)/hotwarmd"' \
 	-DHOTWARM_TOOL='"$(sbindir)/hotwarm"' \
 	-DHOTWARM_FENCEWATCH='"$(pkglibexecdir)/hotwarm-fencewatch"'
-supervise_libs = libsupervise.a $(places_libs) $(tcp_libs) $(ground_libs) $(event_libs) \
+supervise_libs = libsupervise.a libocf.a $(places_libs) $(tcp_libs) $(ground_libs) $(event_libs) \
 	$(pure_libs) $(XML_LIBS) libusage.a
 
 pkglibexec_PROGRAMS += hotwarm-fencewatch hotwarm-program hotwarm-supervise
