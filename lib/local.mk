@@ -77,5 +77,6 @@ libocf_a_SOURCES = \
 	lib/ocf.c lib/ocf.h lib/ocf_manual.c lib/ocf_metadata.c lib/ocf_param.c \
 	lib/overdue.c lib/overdue.h \
 	lib/stall.c lib/stall.h \
+	lib/deadman.c lib/deadman.h \
 	lib/tally.c lib/tally.h
 ocf_libs = libocf.a libevents.a $(HIREDIS_LIBS) -lpthread

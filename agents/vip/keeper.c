@@ -20,6 +20,7 @@
 #include "agents/vip/connections.h"
 #include "agents/vip/custody.h"
 #include "agents/vip/exchange.h"
+#include "lib/deadman.h"
 #include "lib/newer_calls.h"
 
 enum {
@@ -27,6 +28,7 @@ enum {
     MESSAGE_BYTES = 16384,
     LAZY_MS = 2000, /* news of ended connections can wait */
     IDLE_MS = 10000,
+    HUNG_MS = 60000,
     END_MS = 1000,
     NICE = -10
 };
@@ -251,6 +253,7 @@ static void step(struct keeper *keeper)
 {
     uint64_t due_ms = ocf_now_ms() + IDLE_MS, next_ms, now_ms;
 
+    deadman_arm(HUNG_MS);
     for (size_t i = 0; i < keeper->count; i++) {
         if (keeper->kept[i]->custody != NULL) {
             next_ms = custody_step(keeper->kept[i]->custody, fds_of(keeper, i));

@@ -21,6 +21,7 @@
 #include "agents/database/fast/priority.h"
 #include "agents/database/fast/xml.h"
 #include "build-config.h"
+#include "lib/deadman.h"
 
 /* configure finds the version that the header belongs to. */
 #ifndef HOTWARM_CIB_LIBRARY
@@ -70,6 +71,7 @@ static gboolean on_period(gpointer context)
 {
     cib_t *cib = context;
 
+    deadman_arm(2 * CIB_WATCH_PERIOD_MS);
     if (has_drifted || cib->cmds->query(cib, "//date_expression", NULL,
                                         cib_xpath | cib_sync_call) != -ENXIO)
         say(DRIFT);
@@ -109,6 +111,7 @@ static void watch(bool reports)
                                        on_notification) != 0)
         return;
     say("");
+    deadman_arm(2 * CIB_WATCH_PERIOD_MS);
     library.g_timeout_add(CIB_WATCH_PERIOD_MS, on_period, cib);
     for (;;)
         library.g_main_context_iteration(NULL, TRUE);

@@ -3,8 +3,8 @@
  * WHAT
  *   It subscribes to the CIB manager's notifications with libcib. That library waits for
  *   Pacemaker, so it must not run in the process that renews the lease. The child writes to a
- *   pipe when it has connected, and when it has news. It ends with its connection, and
- *   with its parent.
+ *   pipe when it has connected, and when it has news. It ends with its connection,
+ *   with its parent, and if it hangs.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_FAST_CIB_WATCH_H
 #define HOTWARM_AGENTS_DATABASE_FAST_CIB_WATCH_H

@@ -12,12 +12,13 @@
 #include <unistd.h>
 
 #include "agents/vip/netlink.h"
+#include "lib/deadman.h"
 #include "lib/mem.h"
 #include "lib/now.h"
 
 /* Each needs two descriptors, of the usual 1024. */
 enum { CONNECTIONS = 400, STACK_BYTES = 512 * 1024, PAUSE_MS = 10 };
-enum { RANK_S = 2 };
+enum { RANK_S = 2, HUNG_MS = 15000 };
 
 union address {
     struct sockaddr any;
@@ -339,8 +340,10 @@ void gateway_serve(const struct gateway *gateway)
     pthread_attr_init(&attributes);
     pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
     pthread_attr_setstacksize(&attributes, STACK_BYTES);
-    while (poll(polls, 3, -1) < 0 || polls[2].revents == 0 ||
+    deadman_arm(HUNG_MS);
+    while (poll(polls, 3, HUNG_MS / 5) < 0 || polls[2].revents == 0 ||
            hear_rank(gateway->keeper, &all)) {
+        deadman_arm(HUNG_MS);
         for (size_t i = 0; i < 2; i++) {
             if (polls[i].revents != 0)
                 admit((struct connection){.gateway = gateway, .all = &all},
