@@ -100,8 +100,9 @@ static bool belongs(const struct family *family, const struct census *census,
         if (found == NULL)
             return false;
         pid = found->parent;
+        /* A dead guard's pid may be a stranger's. */
         if (pid == family->guard)
-            return true;
+            return pid == self || pid == getppid();
     }
     return false;
 }

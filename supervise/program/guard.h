@@ -4,6 +4,7 @@
  *   When hotwarm-program ends, the guard kills what is left. A database is worth more: if its
  *   hotwarm-program is killed, or misses GUARD_BEATS beats, the guard forks a successor, which
  *   takes over the running server. So the guard keeps its descriptors, and shares a struct guard_will.
+ *   If the guard dies, hotwarm-program takes its place, and forks a successor.
  *
  * INVARIANTS (tests/supervise/run-program)
  *   A successor that dies or hangs before its first beat is left to Pacemaker.

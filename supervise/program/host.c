@@ -674,12 +674,20 @@ static void make_cluster(struct host *host)
     }
 }
 
+bool host_lacks_guard(const struct host *host)
+{
+    return host->settings.will != NULL && host->settings.will->program != 0 &&
+           getppid() != host->family.guard;
+}
+
 static void host_on_beat(void *context)
 {
     struct host *host = context;
 
     host->settings.will->beats++;
     timer_arm(&host->beat, GUARD_BEAT_MS);
+    if (host_lacks_guard(host))
+        qb_loop_stop(host->loop);
 }
 
 /* From a hotwarm-program that has died. The agent's next monitor reports a port that is lost. */
@@ -701,8 +709,8 @@ static int take_over(struct host *host, const struct guard_will *will)
                         sizeof(error));
     memcpy(host->serves, will->word, sizeof(host->serves));
     host->settings.check->word = host->serves;
-    log_warn("%s: hotwarm-program has died or hung: taking over its program "
-             "(pid %d)",
+    log_warn("%s: hotwarm-program or its guard has died or hung: taking over "
+             "the program (pid %d)",
              host->name, (int)process->pid);
     return -qb_loop_poll_add(host->loop, QB_LOOP_HIGH, process->fd, POLLIN,
                              host, host_on_program_ended);
@@ -776,7 +784,10 @@ void host_free(struct host *host)
     ready_close(host->ready);
     cluster_free(host->cluster);
     lines_close(host->lines);
-    relay_end(host->relay);
+    if (host_lacks_guard(host))
+        relay_suspend(host->relay);
+    else
+        relay_end(host->relay);
     execute_end(&host->execute);
     free(host);
 }

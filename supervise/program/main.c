@@ -142,16 +142,9 @@ static void let_go(void *context)
     relay_stop_writing(supervisor->relay);
 }
 
-/* From here on there may be nobody at stderr. */
-static int supervise(struct supervisor *supervisor)
+/* `rc`: of the preparation. *unguarded: the program runs on, and needs another guard. */
+static int serve(struct supervisor *supervisor, int rc, bool *unguarded)
 {
-    int rc = relay_make(&supervisor->options, &supervisor->relay);
-
-    if (rc == 0 && supervisor->options.scored)
-        rc = guard_make_will(&supervisor->will);
-    if (rc == 0)
-        rc = guard_begin(&supervisor->family, supervisor->lock_fd,
-                         supervisor->will, let_go, supervisor);
     log_open("hotwarm-program", LOG_TO_SYSLOG);
     places_sign(supervisor->lock_fd);
     if (rc == 0)
@@ -166,10 +159,38 @@ static int supervise(struct supervisor *supervisor)
         launch_failed(&supervisor->launch, strerror(rc));
         unlink(supervisor->socket_path);
     }
+    *unguarded = rc == 0 && host_lacks_guard(supervisor->host);
     host_free(supervisor->host);
+    supervisor->host = NULL;
     if (supervisor->loop != NULL)
         qb_loop_destroy(supervisor->loop);
+    supervisor->loop = NULL;
     log_close();
+    return rc;
+}
+
+static int fork_from_guard(struct supervisor *supervisor)
+{
+    return guard_begin(&supervisor->family, supervisor->lock_fd,
+                       supervisor->will, let_go, supervisor);
+}
+
+/* From here on there may be nobody at stderr. */
+static int supervise(struct supervisor *supervisor)
+{
+    int rc = relay_make(&supervisor->options, &supervisor->relay);
+    bool unguarded;
+
+    if (rc == 0 && supervisor->options.scored)
+        rc = guard_make_will(&supervisor->will);
+    if (rc == 0)
+        rc = fork_from_guard(supervisor);
+    while ((rc = serve(supervisor, rc, &unguarded)) == 0 && unguarded) {
+        let_go(supervisor);
+        /* It then serves on, and tries again after a beat. */
+        if (fork_from_guard(supervisor) != 0)
+            supervisor->family.guard = -1;
+    }
     return rc == 0 ? EXIT_GOOD : EXIT_FAILED;
 }
 

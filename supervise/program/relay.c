@@ -15,6 +15,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "lib/deadman.h"
 #include "lib/groups.h"
 #include "lib/log.h"
 #include "lib/mem.h"
@@ -27,6 +28,7 @@ enum {
     TAIL_BYTES = 32768,
     LAST_MS = 1000,
     SAID_MS = 500,
+    HUNG_MS = 5000,
     STREAMS = 2
 };
 
@@ -151,6 +153,7 @@ static bool read_stream(struct stream *stream, int fd, struct shared *shared)
 {
     char bytes[8192];
 
+    deadman_arm(0);
     atomic_store(&shared->busy, true);
     ssize_t got = read(fd, bytes, sizeof(bytes));
     if (got > 0)
@@ -171,6 +174,12 @@ static int become_user(const struct relay *relay)
         return errno;
     process_die_with(relay->parent); /* a change of user undoes it */
     return 0;
+}
+
+static bool await_output(struct pollfd *polls, size_t count)
+{
+    deadman_arm(HUNG_MS);
+    return poll(polls, count, HUNG_MS / 2) >= 0 || errno == EINTR;
 }
 
 static int run_relay(void *context)
@@ -198,8 +207,7 @@ static int run_relay(void *context)
     openlog(options->resource, LOG_PID | LOG_NDELAY, LOG_DAEMON);
     if (become_user(relay) != 0)
         return 1;
-    while (open_ones > 0 &&
-           (poll(polls, relay->streams, -1) >= 0 || errno == EINTR)) {
+    while (open_ones > 0 && await_output(polls, relay->streams)) {
         for (size_t i = 0; i < relay->streams; i++) {
             if (polls[i].revents == 0 ||
                 read_stream(&streams[i], polls[i].fd, relay->shared))
@@ -293,6 +301,12 @@ int relay_start(struct relay *relay, qb_loop_t *loop)
             return errno;
     }
     return begin(relay);
+}
+
+void relay_suspend(struct relay *relay)
+{
+    process_signal(&relay->process, SIGKILL);
+    process_release(&relay->process);
 }
 
 void relay_stop_writing(struct relay *relay)

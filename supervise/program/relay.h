@@ -18,7 +18,7 @@
  *
  * INVARIANTS (tests/supervise/run-program)
  *   Nothing that the program has written is lost when the relay is killed: another one
- *   takes over its pipes.
+ *   takes over its pipes. One that hangs between two writes is killed.
  */
 #ifndef HOTWARM_SUPERVISE_PROGRAM_RELAY_H
 #define HOTWARM_SUPERVISE_PROGRAM_RELAY_H
@@ -37,6 +37,9 @@ int relay_make(const struct program_options *options, struct relay **relay);
 
 /* Starts its process. 0 or errno. */
 int relay_start(struct relay *relay, qb_loop_t *loop);
+
+/* Kills its process, and keeps the pipes for another relay_start. */
+void relay_suspend(struct relay *relay);
 
 /* For the guard, which only keeps the pipes from breaking. A fork of it can call relay_start. */
 void relay_stop_writing(struct relay *relay);
