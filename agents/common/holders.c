@@ -129,7 +129,10 @@ static DIR *begin_search(const char *path, struct stat *wanted)
     return rc == 0 ? opendir("/proc") : NULL;
 }
 
-void holders_stalls(const char *path, struct stall *stall)
+/* Only those whose name contains `part`. */
+static void visit(const char *path, const char *part,
+                  void (*call)(pid_t pid, struct stall *stall),
+                  struct stall *stall)
 {
     struct stat wanted;
     struct dirent *entry;
@@ -144,10 +147,26 @@ void holders_stalls(const char *path, struct stall *stall)
         /* The files of other programs may be on the disk that hangs. */
         if (pid > 0)
             add_name(pid, name, sizeof name);
-        if (strstr(name, "(hotwarm") != NULL && holds(pid, &wanted))
-            stall_look(pid, stall);
+        if (strstr(name, part) != NULL && holds(pid, &wanted))
+            call(pid, stall);
     }
     closedir(proc);
+}
+
+void holders_stalls(const char *path, struct stall *stall)
+{
+    visit(path, "(hotwarm", stall_look, stall);
+}
+
+static void wake(pid_t pid, struct stall *stall)
+{
+    (void)stall;
+    kill(pid, SIGCONT);
+}
+
+void holders_wake(const char *path, const char *name)
+{
+    visit(path, name, wake, NULL);
 }
 
 unsigned holders_kill(const char *path, char *names, size_t size)

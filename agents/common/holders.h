@@ -6,7 +6,7 @@
  *   still have it are found through /proc/PID/fd and /proc/PID/fdinfo.
  *
  * INVARIANTS (tests/ocf/run-faults)
- *   A process is signalled through a descriptor that was opened before the
+ *   A process is killed through a descriptor that was opened before the
  *   lock was seen in its hands. Never oneself.
  *   The daemon's user may put anything in the place of the lock file: no link is
  *   followed, neither to it nor to its directory, and only a plain file of one
@@ -24,6 +24,9 @@ int holders_open(const char *path);
 /* Looks at those of our own programs that have the lock, and at what they started. */
 struct stall;
 void holders_stalls(const char *path, struct stall *stall);
+
+/* SIGCONT to those of that name. */
+void holders_wake(const char *path, const char *name);
 
 /* SIGKILL to each process that has an exclusive lock on the file at `path`, an absolute
  * path. How many; `names` (may be NULL) becomes a list "PID (NAME) ..." of

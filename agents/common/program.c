@@ -9,6 +9,7 @@
 #include <syslog.h>
 
 #include "agents/common/argv.h"
+#include "agents/common/holders.h"
 #include "agents/common/instance.h"
 #include "agents/common/launch.h"
 #include "agents/common/paths.h"
@@ -125,6 +126,15 @@ void program_stalls(const struct ocf *ocf, struct stall *stall)
     instance_stalls(&instance, stall);
 }
 
+void program_wake_guard(const struct ocf *ocf)
+{
+    struct instance instance;
+
+    find(ocf, &instance);
+    if (instance_locked(&instance))
+        holders_wake(instance.lock, "hotwarm-guard");
+}
+
 /* As ask, for an action: gives the reason. */
 __attribute__((format(printf, 2, 3))) static int tell(const struct ocf *ocf,
                                                       const char *format, ...)
@@ -237,10 +247,12 @@ static bool stop(const struct ocf *ocf, char why[INSTANCE_WHY_MAX])
     snprintf(line, sizeof line, "stop %" PRIu64 "\n", left_ms(ocf));
     /* Whoever does not do it in time is killed, which has the guard do it. */
     if (!instance_ask_supervisor(&instance, line, now + left / 8 * 7, text,
-                                 sizeof text) &&
-        !instance_stop(&socket, ocf_now_ms(), ocf_deadline_ms(ocf), &killed,
-                       why))
-        return false;
+                                 sizeof text)) {
+        program_wake_guard(ocf);
+        if (!instance_stop(&socket, ocf_now_ms(), ocf_deadline_ms(ocf), &killed,
+                           why))
+            return false;
+    }
     if (killed)
         ocf_log(ocf, LOG_WARNING,
                 "hotwarm-program did not stop in time and was killed");

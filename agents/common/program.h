@@ -171,6 +171,10 @@ bool program_has_ended(const struct program_seen *seen);
 /* For an agent's `stalls`. */
 void program_stalls(const struct ocf *ocf, struct stall *stall);
 
+/* For a hotwarm-program that does not answer. Its guard only waits, so only SIGSTOP can have
+ * kept that from its work. */
+void program_wake_guard(const struct ocf *ocf);
+
 /* As "HUP", "SIGUSR2". "KILL" also reaches what it has started. Fails when the program does not run. */
 int program_signal(const struct ocf *ocf, const char *signal);
 

@@ -94,6 +94,7 @@ static int change(struct ocf *ocf, int (*run)(struct ocf *ocf))
         if (run != lifecycle_stop)
             return OCF_ERR_GENERIC;
         /* No further step begins. The filter stays. */
+        process_end(ocf, PROCESS_PULSE);
         process_signal(ocf, PROCESS_LEASE, SIGKILL);
     }
     code = run(ocf);

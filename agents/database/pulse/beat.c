@@ -6,6 +6,7 @@
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "agents/common/followers.h"
@@ -17,7 +18,7 @@
 #include "agents/database/support/process.h"
 #include "agents/database/support/run_dir.h"
 
-enum { TICK_MS = 100, BEAT_MS = 300 };
+enum { TICK_MS = 100, BEAT_MS = 300, TEND_MS = 1000, PATIENT_LOOKS = 4 };
 
 /* A standby is probed in fewer beats: nobody waits for its fault, and a claim probes it again. */
 enum { STANDBY_BEATS = 3, STANDBY_PROBES_PER_TIMEOUT = 10 };
@@ -49,6 +50,8 @@ struct beat {
     int signals;
     unsigned beats; /* since the last probes */
     uint64_t tick_ms, beat_ms, hosted_ms, unlinked_ms;
+    uint64_t revived_ms; /* hotwarm-lease */
+    unsigned unanswered; /* looks at hotwarm-program */
     char link_trouble[PULSE_WHY_BYTES];
 };
 
@@ -144,6 +147,34 @@ static void start_reactions(struct beat *beat)
     }
 }
 
+/* Without it, a failover would wait for this node's next monitor. */
+static void revive_lease(struct beat *beat)
+{
+    if (ocf_now_ms() < beat->revived_ms + TEND_MS || beat->server.pid == 0 ||
+        process_signal(beat->ocf, PROCESS_LEASE, 0) ||
+        !process_is_saved(beat->ocf, PROCESS_LEASE))
+        return;
+    beat->revived_ms = ocf_now_ms();
+    if (fork_child(beat) != 0)
+        return;
+    signal(SIGPIPE, SIG_DFL);
+    if (process_start(beat->ocf, PROCESS_LEASE))
+        ocf_log(beat->ocf, LOG_WARNING,
+                "hotwarm-lease did not run, and was started again");
+    _exit(OCF_SUCCESS);
+}
+
+static void tend_guard(struct beat *beat, bool answered)
+{
+    if (answered) {
+        beat->unanswered = 0;
+    } else if (++beat->unanswered % PATIENT_LOOKS == 0 &&
+               fork_child(beat) == 0) {
+        program_wake_guard(beat->ocf);
+        _exit(OCF_SUCCESS);
+    }
+}
+
 /* --- probes --- */
 
 static void find_server(struct beat *beat)
@@ -153,6 +184,7 @@ static void find_server(struct beat *beat)
 
     if (!process_is_hosted(beat->ocf, &beat->hosted_ms, &program))
         kill(0, SIGKILL);
+    tend_guard(beat, program.answered);
     pid = program.state == PROGRAM_RUNS && program.pid > 0 ? program.pid : 0;
     if (pid == beat->server.pid ||
         (program.state == PROGRAM_SILENT && !program.answered))
@@ -274,6 +306,7 @@ static void on_tick(struct beat *beat)
         return;
     beat->beat_ms = now_ms + BEAT_MS;
     beat->beats++;
+    revive_lease(beat);
     if (are_probes_due(beat))
         ask_all(beat);
 }
@@ -346,7 +379,8 @@ static void serve(struct ocf *ocf, int ready)
                         .judgement.timeout_ms =
                             (uint64_t)ocf_number(ocf, DATABASE_STALL),
                         .workers = {{.fd = -1}, {.fd = -1}},
-                        .hosted_ms = ocf_now_ms()};
+                        .hosted_ms = ocf_now_ms(),
+                        .revived_ms = ocf_now_ms()};
     sigset_t signals;
 
     sigemptyset(&signals);
