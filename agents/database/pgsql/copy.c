@@ -152,7 +152,7 @@ static int swap(void *context)
     if (pgsql_paths_has(paths, DIRECTORY "/behind")) {
         ocf_log(paths->ocf, LOG_NOTICE,
                 "the primary has all of these data, so they stay as they are");
-        return pgsql_paths_write(paths, PGSQL_FILE("fresh"), "");
+        return PGSQL_SCRIPT(paths, "swap", paths->data);
     }
     if (pgsql_paths_has(paths, DIRECTORY "/blank")) {
         copy_attempts_forget(paths->ocf); /* the copy itself comes next */
