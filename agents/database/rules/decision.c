@@ -19,17 +19,26 @@ static bool has_diverged(const struct record *record, uint64_t term,
            !position_has(&record->base, position);
 }
 
-/* Whether only new authors have added to the base. A MySQL server keeps its author as a standby, so more writes
- * of an old one may have been made by hand. */
+/* Whether only authors that are newer than the base's newest have added to it. Any other write was made
+ * on a standby. */
 static bool continues_base(const struct position *base,
                            const struct position *position)
 {
-    for (size_t i = 0; i < base->count; i++) {
-        if (position_last(position, base->parts[i].author) >
-            base->parts[i].last)
-            return false;
+    const struct position_part *newest = &base->parts[0];
+    uint64_t writes = position_length(base);
+
+    if (!position_has(position, base))
+        return false;
+    if (!position_has_lasting_authors(position))
+        return position_last(position, newest->author) == newest->last;
+    for (size_t i = 0; i < position->count; i++) {
+        const struct position_part *part = &position->parts[i];
+
+        if (strcmp(part->author, newest->author) == 0)
+            return writes == position_length(position);
+        writes += part->last - position_last(base, part->author);
     }
-    return position_has(position, base);
+    return false;
 }
 
 /* A standby that was left behind goes on replicating from the old primary. When that follows the new one, the
@@ -225,6 +234,15 @@ static bool has_all_copied(const struct record *record,
            position_has(&record->base, all);
 }
 
+/* Whether the primary's first write, if it makes that as a standby, would look like one of its successor. */
+static bool may_pass_for_successor(const struct record *record,
+                                   const struct position *last)
+{
+    return position_has_lasting_authors(last) &&
+           last->parts[0].last <=
+               position_last(&record->base, last->parts[0].author);
+}
+
 /* Whether `own` has every write that a standby which has not reported can have got so far. */
 static bool stays_unbroken(const struct record *record,
                            const struct record_node *node,
@@ -234,7 +252,8 @@ static bool stays_unbroken(const struct record *record,
 
     return !node->final &&
            (node->term == record->term || node->unbroken == record->term) &&
-           all != NULL && position_has(&own->position, all);
+           all != NULL && position_has(&own->position, all) &&
+           !may_pass_for_successor(record, all);
 }
 
 /* The members of the new term are the nodes whose final positions the new primary can

@@ -82,6 +82,42 @@ static void a_standby_diverges_only_by_dropped_writes(void **state)
     assert_true(diverges_after_promotion("2:21,1:10"));
 }
 
+/* Term 2 began with `base`, and its primary a has closed at `last`. */
+static bool diverges_after_move(const char *base, const char *last,
+                                const char *position)
+{
+    char lines[512];
+
+    snprintf(lines, sizeof lines,
+             "term 2\nprimary a\nacks 1\nbase %s\nnode a 2 closed %s\n"
+             "node b 2 member,closed %s\nnode c 2 member %s\n",
+             base, last, last, base);
+    given(lines);
+    return diverges_after_promotion(position);
+}
+
+static void only_the_new_primary_continues_the_base(void **state)
+{
+    const char *const base = "O:10,*1:10", *const last = "A:5,O:10,*2:15";
+
+    (void)state;
+    assert_false(diverges_after_move(base, last, "B:3,A:5,O:10,*3:18"));
+    /* b has been the primary before. */
+    assert_false(diverges_after_move(base, last, "O:13,A:5,*3:18"));
+    assert_true(diverges_after_move(base, last, "B:3,A:6,O:10,*3:19"));
+    /* a has restarted, with the new UUID N. */
+    assert_true(diverges_after_move(base, last, "B:3,A:5,O:10,N:1,*3:19"));
+    /* a has made its first write as a standby. */
+    assert_true(diverges_after_move(base, base, "A:1,O:10,*3:11"));
+    assert_true(diverges_after_move(base, base, "B:3,A:1,O:10,*3:14"));
+    assert_true(diverges_after_move("-", "-", "A:1,*3:1"));
+    /* MariaDB: an idle domain, and a copy that lacks the end of an old term. */
+    assert_false(diverges_after_move("0-1:4,1-1:6,&1:10", "0-1:4,1-1:6,&1:10",
+                                     "0-1:4,1-3:8,1-1:6,&3:12"));
+    assert_false(
+        diverges_after_move("0-1:10", "0-2:20,0-1:10", "0-3:25,0-2:20,0-1:12"));
+}
+
 static void a_standby_that_lost_writes_reports_no_backlog(void **state)
 {
     struct position received;
@@ -958,6 +994,7 @@ int main(void)
         cmocka_unit_test(the_first_promotion_waits_for_every_node),
         cmocka_unit_test(a_restore_keeps_the_database_closed),
         cmocka_unit_test(a_standby_diverges_only_by_dropped_writes),
+        cmocka_unit_test(only_the_new_primary_continues_the_base),
         cmocka_unit_test(unknown_data_are_not_replaced),
         cmocka_unit_test(a_write_on_a_standby_is_not_history),
         cmocka_unit_test(a_restarted_server_never_wins),
