@@ -229,6 +229,9 @@ enum failover_result demotion_close(struct action *action, bool runs,
     char node[NODES_NAME_BYTES];
 
     demotion_find_successor(node);
+    /* That promotion needs this report. One that is planned later gets it from its notification. */
+    if (*node != '\0')
+        record_store_await_election();
     if (runs && *node != '\0' && strcmp(node, action->self) != 0 &&
         halt_is_unlikely(action)) {
         if (begin_move(action, node, limit_ms))
@@ -241,6 +244,7 @@ enum failover_result demotion_close(struct action *action, bool runs,
     action_limit_progress(action, limit_ms);
     while ((result = failover_demote(&action->failover, false)) ==
                FAILOVER_BUSY &&
+           !record_store_is_silent() &&
            ocf_now_ms() < action->database.progress_ms)
         poll(NULL, 0, PAUSE_MS);
     if (result == FAILOVER_BUSY) {

@@ -34,6 +34,11 @@ void record_store_await_election(void)
     awaits_election = true;
 }
 
+bool record_store_is_silent(void)
+{
+    return silent;
+}
+
 void record_store_open(struct record_store_conn *store, const char *group,
                        const char *resource, uint64_t deadline_ms)
 {
@@ -86,14 +91,15 @@ static bool answers_reads(const struct record_store_conn *store, uint64_t ms)
     return answers;
 }
 
-static bool status_has(const struct record_store_conn *store, const char *line)
+static bool status_has(const struct record_store_conn *store, const char *line,
+                       uint64_t ms)
 {
     static const char *const argv[] = {"HOTWARM", "STATUS"};
     char path[RECORD_STORE_PATH_BYTES];
     struct redisReply *reply;
 
     snprintf(path, sizeof path, "%s/%s.ctl", paths_run_dir(), store->group);
-    ctl_ask(path, soon_ms(store, RECORD_STORE_PROMPT_MS), 2, argv, &reply);
+    ctl_ask(path, soon_ms(store, ms), 2, argv, &reply);
     const bool has = strstr(record_store_text(reply), line) != NULL;
 
     freeReplyObject(reply);
@@ -103,10 +109,12 @@ static bool status_has(const struct record_store_conn *store, const char *line)
 static bool is_worth_waiting(const struct record_store_conn *store,
                              uint64_t sent_ms)
 {
+    if (status_has(store, "\nquorate:0", RETEST_MS))
+        return answers_reads(store, DOUBT_MS);
     if (answers_reads(store, RECORD_STORE_PROMPT_MS - DOUBT_MS))
         return true;
     if (!awaits_election || ocf_now_ms() >= sent_ms + ELECTION_MS ||
-        !status_has(store, "\nquorate:1"))
+        !status_has(store, "\nquorate:1", RECORD_STORE_PROMPT_MS))
         return false;
     silent = false;
     return true;
@@ -133,7 +141,8 @@ static int run_command(struct record_store_conn *store, size_t argc,
 static bool is_renewing(const struct record_store_conn *store)
 {
     return strstr(store->reply->str, "READONLY") != NULL &&
-           (status_has(store, "\nresuming:1") || status_has(store, "\nopen:1"));
+           (status_has(store, "\nresuming:1", RECORD_STORE_PROMPT_MS) ||
+            status_has(store, "\nopen:1", RECORD_STORE_PROMPT_MS));
 }
 
 /* After a failure: whether to try again. A replica without a majority renews nothing. */

@@ -53,9 +53,12 @@ void record_store_open(struct record_store_conn *store, const char *group,
 void record_store_close(struct record_store_conn *store);
 
 /* For all connections of this process, from now on: a command is waited for only while the group
- * answers reads. So a slow disk is waited out, and a missing majority costs RECORD_STORE_PROMPT_MS once. */
+ * answers reads. So a slow disk is waited out, and a missing majority costs at most RECORD_STORE_PROMPT_MS once. */
 enum { RECORD_STORE_PROMPT_MS = 2500 };
 void record_store_be_prompt(void);
+
+/* Whether it has failed the last such test. */
+bool record_store_is_silent(void);
 
 /* An exception to that: while the local replica has quorum, an election gets 10 s. */
 void record_store_await_election(void);

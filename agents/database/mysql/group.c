@@ -4,7 +4,8 @@
 #include "agents/database/mysql/param.h"
 #include "agents/database/support/budget.h"
 
-enum { GROUP_MS = 2000 };
+/* Long enough to find out that the group is silent, which spares later calls the wait. */
+enum { GROUP_MS = RECORD_STORE_PROMPT_MS + 500 };
 
 bool mysql_group_read(const struct database *database, struct record *record)
 {

@@ -225,9 +225,6 @@ void action_begin_apart(struct action *action, struct ocf *ocf)
     database->routes = &action->routes;
     if (does_without_group(ocf))
         record_store_be_prompt();
-    /* The next promotion may need this report, and no monitor repeats it before that. */
-    if (strcmp(ocf_action_name(ocf), "demote") == 0)
-        record_store_await_election();
     /* A group that does not answer leaves time for the server. */
     record_store_open(&action->store, ocf_text(ocf, DATABASE_GROUP),
                       ocf_instance(ocf), budget_action_ms(ocf, BUDGET_RECORD));
