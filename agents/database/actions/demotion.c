@@ -19,6 +19,7 @@
 enum {
     PAUSE_MS = 50,
     SUCCESSOR_MS = 600,
+    RECORD_MS = 200,
     VIEW_MS = 1000,
     LOOK_MS = 2000,
     CAUGHT_UP_MS = 100,
@@ -145,6 +146,21 @@ static void catch_up(struct ocf *ocf)
             "rest");
 }
 
+/* If not, clients are waiting already. */
+static bool has_open_term(struct ocf *ocf, const char *primary)
+{
+    struct action action;
+    struct record record;
+
+    action_begin_apart(&action, ocf);
+    action.store.deadline_ms = ocf_now_ms() + RECORD_MS;
+    const bool open = record_store_group.read(&action.store, &record) == 0 &&
+                      !record.ending && record_is_primary(&record, primary);
+
+    action_end(&action);
+    return open;
+}
+
 void demotion_prepare(struct ocf *ocf, const char *self)
 {
     char primary[NODES_NAME_BYTES], successor[NODES_NAME_BYTES];
@@ -158,7 +174,8 @@ void demotion_prepare(struct ocf *ocf, const char *self)
         catch_up(ocf);
         leaving_note(ocf, is_stopping(primary) ? primary : NULL);
     }
-    fast_await_assessment(ocf);
+    if (fast_is_wanted(ocf) && has_open_term(ocf, primary))
+        fast_await_assessment(ocf);
 }
 
 void demotion_explain(const struct ocf *ocf, const struct program_seen *program,
