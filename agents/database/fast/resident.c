@@ -269,15 +269,18 @@ static bool read_job(struct resident *resident, enum source source,
     return false;
 }
 
+/* It takes all orders, because a request that no majority answers lasts a whole lease. */
 static void on_step(struct resident *resident)
 {
     struct step_order order;
 
-    if (read_job(resident, STEP, &order, sizeof order))
+    while (read_job(resident, STEP, &order, sizeof order)) {
         feed(resident, (struct resident_event){.kind = RESIDENT_ON_ORDER,
                                                .order = &order});
-    else
-        tell(resident, RESIDENT_ON_STEP_END);
+        if (poll(&resident->fds[STEP], 1, 0) <= 0)
+            return;
+    }
+    tell(resident, RESIDENT_ON_STEP_END);
 }
 
 static void on_assessment(struct resident *resident)
