@@ -153,9 +153,10 @@ static bool confirm_successor(void)
     return confirmed && !cluster.record.ending;
 }
 
-/* Pacemaker has decided to promote the old primary, and acts only now. */
+/* Pacemaker has decided to promote the old primary, and acts only now. The successor has no health. */
 static bool outlasts_old_choice(struct machine *old)
 {
+    cluster.nodes[servers_find(cluster.record.primary)].health[0] = '\0';
     cluster_choose_again(old);
     cluster_await(has_promoted);
     return is_ahead() && cluster_serves();

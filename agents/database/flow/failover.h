@@ -218,8 +218,8 @@ enum failover_result failover_prepare(struct failover *failover,
                                       const char *node);
 enum failover_result failover_confirm(struct failover *failover, bool again);
 
-/* Whether `node` has lost its lease to a successor, or could not take the place of one that serves. Pacemaker's
- * choice of it is then out of date, and failover_prepare does nothing. */
+/* Whether `node` has lost its lease to a successor, or could not take the place of one. Pacemaker's choice of it is
+ * then out of date, and failover_prepare does nothing. Only failover_confirm asks whether the successor lives. */
 bool failover_is_choice_outdated(struct failover *failover, const char *node);
 
 /* Whether another node is online, has reported that it takes writes, and has not begun to close. */

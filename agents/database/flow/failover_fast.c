@@ -118,23 +118,14 @@ static int end_succession(struct failover *failover, const char *kept,
     return rc;
 }
 
-/* Whether a successor serves in place of `node`, or has claimed its lease. */
-static bool is_overtaken(struct failover *failover, const struct record *record,
-                         const char *node)
+/* Whether a successor has begun a term in place of `node`, or has claimed its lease. */
+static bool is_overtaken(const struct record *record, const char *node)
 {
     const char *successor = record_successor(record);
-    const struct record_node *entry = record_get(record, successor);
-    struct fitness_view view;
 
-    if (entry == NULL || strcmp(successor, node) == 0)
-        return false;
-    if (record->ending)
-        return record_awaits_lease(record) && record_is_primary(record, node);
-    return strcmp(successor, failover->self) == 0 ||
-           (failover_read_view(failover, &view) == 0 &&
-            view.health[entry - record->nodes].state == HEALTH_PRIMARY &&
-            failover->try_port(failover->online_context, successor) ==
-                FAILOVER_PORT_OPEN);
+    return *successor != '\0' && strcmp(successor, node) != 0 &&
+           (!record->ending ||
+            (record_awaits_lease(record) && record_is_primary(record, node)));
 }
 
 bool failover_is_choice_outdated(struct failover *failover, const char *node)
@@ -147,7 +138,7 @@ bool failover_is_choice_outdated(struct failover *failover, const char *node)
     chosen = record_get(&record, node);
     return chosen != NULL &&
            (!chosen->member || chosen->diverged || chosen->copies > 0) &&
-           is_overtaken(failover, &record, node);
+           is_overtaken(&record, node);
 }
 
 static bool may_be_rival(struct failover *failover, const char *node)
@@ -185,9 +176,13 @@ enum failover_result failover_confirm(struct failover *failover, bool again)
 
     if (failover_read_record(failover, &record) != 0)
         return FAILOVER_UNKNOWN;
-    /* It gives way, as if it had been promoted just before that happened. */
-    if ((again || !record.ending) &&
-        is_overtaken(failover, &record, failover->self))
+    /* It gives way, as if it had been promoted just before that happened. The successor's health says
+     * nothing: it is written after the opening, and void while that node's replica restarts. */
+    if (is_overtaken(&record, failover->self) &&
+        (record.ending
+             ? again
+             : failover->try_port(failover->online_context, record.primary) ==
+                   FAILOVER_PORT_OPEN))
         return failover_monitor_primary(failover);
     if (end_succession(failover, "", &record) != 0)
         return FAILOVER_UNKNOWN;
