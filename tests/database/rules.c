@@ -348,6 +348,31 @@ static bool keeps_acks(unsigned acks)
     return primary->server->acks == acks;
 }
 
+static bool is_changing(void)
+{
+    standby->server->torn = standby->server->stopped = true;
+    return cluster.record.changing &&
+           record_get(&cluster.record, standby->server->name)->next &&
+           record_get(&cluster.record, standby->server->name)->unconfirmed;
+}
+
+static bool has_stopped_changing(void)
+{
+    return !is_changing();
+}
+
+/* A standby drops what it has received whenever it tries to follow. */
+static const char *follow_in_vain(void)
+{
+    if (!servers_kind->relays || cluster.policy.acks + 2 > servers_count)
+        return NULL;
+    cluster_steps(LONG / 8);
+    if (!cluster_await(is_changing) || !cluster_await(has_stopped_changing) ||
+        record_get(&cluster.record, standby->server->name)->unconfirmed)
+        return "a standby that cannot follow cancels a change of the members";
+    return ends_well("a standby that can follow again does not come back");
+}
+
 /* Standbys that the cluster and the server still list are given up on two signs, not on one. */
 static const char *lose_listed_standbys(void)
 {
@@ -360,7 +385,9 @@ static const char *lose_listed_standbys(void)
     if (!keeps_acks(cluster.policy.strict ? cluster.policy.acks : 0))
         return "commits wait again for lost standbys, or ignore sync_strict";
     give_signs(false, false);
-    return ends_well("a standby that has returned is not waited for");
+    return cluster_becomes_well()
+               ? follow_in_vain()
+               : "a standby that has returned is not waited for";
 }
 
 /* Green means redundant. */

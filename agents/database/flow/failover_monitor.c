@@ -591,6 +591,21 @@ static bool has_unreported_loss(const struct record_node *own,
            (!own->unconfirmed || own->next);
 }
 
+/* Whether the change of the members can be completed without this one, whose report would cancel it. */
+static bool is_change_independent(struct failover *failover)
+{
+    struct fitness_view view;
+    unsigned others = 0;
+
+    if (failover_read_view(failover, &view) != 0 || !view.record.changing)
+        return false;
+    for (size_t i = 0; i < view.record.count; i++)
+        others += view.record.nodes[i].next &&
+                  strcmp(view.record.nodes[i].name, failover->self) != 0 &&
+                  health_replicates(&view.health[i], &view.record);
+    return others >= view.record.next_acks;
+}
+
 static enum failover_result check_standby(struct failover *failover)
 {
     struct provenance_data data;
@@ -623,6 +638,17 @@ static enum failover_result check_standby(struct failover *failover)
     /* The node that is about to be promoted waits for this one's position. */
     if (record.ending && !record_is_final(&record, own))
         return failover_demote(failover, false);
+    /* The report has to precede only its next attempt to follow. */
+    if (has_unreported_loss(own, &status) && own->unconfirmed &&
+        is_change_independent(failover)) {
+        failover->out.state = HEALTH_STALLED;
+        failover->out.reads = FAILOVER_READS_OLD;
+        failover->out.reason = health_make_reason(status.trouble_code, "");
+        failover_explain(failover, "%s",
+                         status.trouble[0] != '\0' ? status.trouble
+                                                   : "replication has stopped");
+        return FAILOVER_WAITS;
+    }
     /* One that was left behind would join with a backlog, and make commits wait. */
     if (has_unreported_loss(own, &status) ||
         (failover->driver->stop_receiving != NULL &&
