@@ -255,8 +255,8 @@ static uint64_t own_turn_ms(const struct turn *turn)
 {
     const struct resident_core *core = turn->core;
 
-    return turn->now_ms +
-           (uint64_t)core->simulation.rank * (core->order.lease_ms * 3 / 8);
+    return turn->now_ms + (uint64_t)core->simulation.rank *
+                              (core->order.configured_ms * 3 / 8);
 }
 
 /* The local voter answers at once while it backs the primary, and says for how long. An idle
@@ -544,8 +544,10 @@ static void on_order(const struct turn *turn)
         core->assessment.pause_ms = SETTLED_MS;
         want_later(turn, &core->assessment);
     }
-    if (order.lease_ms == 0)
+    if (order.lease_ms == 0) {
         order.lease_ms = core->order.lease_ms;
+        order.configured_ms = core->order.configured_ms;
+    }
     core->order = order;
 }
 
@@ -623,11 +625,20 @@ static void on_drift(const struct turn *turn)
     job->due_ms = earlier(job->due_ms, turn->now_ms + DRIFT_MS);
 }
 
+/* A step that has only just begun ignores an interruption, so that is repeated. And only a tick shows
+ * whether the node can serve. */
+static uint64_t longest_sleep_ms(const struct resident_core *core)
+{
+    if (is_step_outdated(core))
+        return TICK_MS;
+    return core->unfit || core->state == RESIDENT_SERVING ? AGAIN_MS : IDLE_MS;
+}
+
 struct resident_core resident_core_new(uint64_t lease_ms)
 {
     return (struct resident_core){
         .state = RESIDENT_STARTING,
-        .order = {.lease_ms = lease_ms},
+        .order = {.lease_ms = lease_ms, .configured_ms = lease_ms},
         .simulation = {.rank = -1},
         .step = {.due_ms = UINT64_MAX, .pause_ms = AGAIN_MS},
         .assessment = {.pause_ms = SETTLED_MS}};
@@ -655,11 +666,7 @@ void resident_core_step(struct resident_core *core,
 
     *effects = (struct resident_effects){.scope = core->order.scope};
     handlers[event->kind](&turn);
-    /* A step that has only just begun ignores an interruption, so that is repeated. */
-    effects->wake_ms =
-        earlier(earlier(core->lease.due_ms,
-                        turn.now_ms + (is_step_outdated(core) ? TICK_MS
-                                       : core->unfit          ? AGAIN_MS
-                                                              : IDLE_MS)),
-                earlier(start_ms(&core->step), start_ms(&core->assessment)));
+    effects->wake_ms = earlier(
+        earlier(core->lease.due_ms, turn.now_ms + longest_sleep_ms(core)),
+        earlier(start_ms(&core->step), start_ms(&core->assessment)));
 }

@@ -34,7 +34,7 @@ enum {
     LINGER_PAUSE_MS = 8,
     BACKLOG_PAUSE_MS = 50,
     ANSWER_MS = 200,
-    DOUBLINGS = 3,
+    DOUBLINGS = 2,
     ASSESS_NICE = 10
 };
 
@@ -181,7 +181,8 @@ static bool pause_for_others(void *context)
     return ocf_now_ms() < step->others_until_ms;
 }
 
-/* Each false alarm doubles the lease, until there has been none for an hour. */
+/* Each false alarm doubles the lease, until there has been none for an hour. To wait out a still longer
+ * pause would cost clients more than a failover does. */
 static uint64_t lease_ms(struct step *step)
 {
     struct record_store_conn *store = &step->action.store;
@@ -451,6 +452,8 @@ static void run_with_turn(struct step *step, struct record *record)
         if (!record->ending && *record_successor(record) == '\0')
             note_watch(step);
         step->order.lease_ms = lease_ms(step);
+        step->order.configured_ms =
+            (uint64_t)ocf_number(action->ocf, DATABASE_LEASE);
         step->order.final = true;
         program_look(action->ocf, &program);
         step->order.server = program.state == PROGRAM_RUNS ? program.pid : 0;

@@ -47,6 +47,7 @@ struct step_order {
     bool
         replaced; /* no standby needs to hear that this node releases the lease */
     uint64_t term, lease_ms;
+    uint64_t configured_ms; /* `lease_ms` without false alarms */
     pid_t server;
     char scope[GUARD_SCOPE_BYTES];
 };

@@ -461,6 +461,28 @@ static void a_standby_leaves_the_lease_to_better_candidates(void **state)
     assert_string_equal(answer(BACKED), "release end");
 }
 
+static void lengthen_lease(enum failover_order order)
+{
+    say((struct step_order){.order = order,
+                            .wanted = true,
+                            .lease_ms = 1600,
+                            .configured_ms = LEASE_MS});
+}
+
+static void false_alarms_delay_no_offer_and_no_candidate(void **state)
+{
+    (void)state;
+    begin_serving(FIRST);
+    lengthen_lease(FAILOVER_HOLD);
+    tick_after(RENEW_MS);
+    answer(BACKED);
+    assert_int_equal(effects.wake_ms, now_ms + AGAIN_MS);
+    begin((struct simulation){.managed = true, .rank = 1}, FAILOVER_WATCH);
+    lengthen_lease(FAILOVER_WATCH);
+    tell(RESIDENT_ON_VACANCY);
+    assert_int_equal(effects.wake_ms, now_ms + RANK_MS);
+}
+
 static void a_standby_asks_only_once_pacemaker_would_promote_it(void **state)
 {
     const struct simulation banned = {
@@ -650,6 +672,7 @@ int main(void)
         cmocka_unit_test(an_unfit_primary_offers_its_lease_ever_more_rarely),
         cmocka_unit_test(an_unmanaged_primary_offers_nothing),
         cmocka_unit_test(a_standby_leaves_the_lease_to_better_candidates),
+        cmocka_unit_test(false_alarms_delay_no_offer_and_no_candidate),
         cmocka_unit_test(a_standby_asks_only_once_pacemaker_would_promote_it),
         cmocka_unit_test(an_unchanged_cluster_is_rarely_simulated),
         cmocka_unit_test(an_old_simulation_closes_no_successor),
