@@ -13,9 +13,9 @@
 /* With AddressSanitizer, a step needs more than 1 MiB. It cannot reuse a stack of 4 MiB. */
 enum { STACK = 2 << 20, CALM = 100000, HEALTH_LASTS_MS = 60000 };
 
-static const char *const jobs[] = {"none",    "start",  "stop", "notify",
-                                   "promote", "demote", "hold", "tend",
-                                   "release", "step"};
+static const char *const jobs[] = {"none",    "start",  "stop",  "notify",
+                                   "promote", "demote", "hold",  "tend",
+                                   "release", "step",   "vacate"};
 
 struct cluster cluster;
 static struct machine *const nodes = cluster.nodes;
@@ -167,6 +167,13 @@ static int write_facts(void *context, const struct record *old,
         servers_broken = "a handover has weakened synchronous replication";
     if (!node->failover.mode.goes_ahead && record->term > old->term)
         check_predecessors(node, old->term);
+    if (record->term > old->term && record_is_leased(record) &&
+        !residents_has_filter(node))
+        servers_broken = "a term begins under a lease, and without a filter";
+    if (record_is_applying(record_get(record, node->server->name)) &&
+        node->server->source >= 0 &&
+        !record_is_applying(record_get(old, node->server->name)))
+        servers_broken = "a backlog is recorded while it can still grow";
     record_print(record, is);
     if (record_parse(is, &cluster.record) != 0)
         servers_broken = "a record cannot be read back";
@@ -250,6 +257,10 @@ static enum failover_result act_on(enum job job, struct failover *failover)
         return failover_monitor_standby(failover);
     case JOB_RELEASE:
         return failover_release(failover);
+    case JOB_VACATE:
+        failover_vacate(failover, &(struct failover_lease){.managed = true,
+                                                           .wanted = true});
+        break;
     case JOB_NONE:
         break;
     }
@@ -264,7 +275,7 @@ static void publish(struct machine *node)
                     node->failover.out.state == HEALTH_PRIMARY;
     struct fitness_verdict verdict = {.withholds = false};
 
-    if (node->job == JOB_RELEASE ||
+    if (node->job == JOB_RELEASE || node->job == JOB_VACATE ||
         ((node->job == JOB_NOTIFY || node->job == JOB_STEP) &&
          node->failover.out.state == HEALTH_UNKNOWN))
         return;
@@ -459,7 +470,7 @@ static bool react(struct machine *node)
     if (ended == JOB_DEMOTE)
         node->promoted = node->forgotten = false;
     if (ended == JOB_STEP || ended == JOB_NOTIFY || ended == JOB_RELEASE ||
-        ended == JOB_NONE || !failed)
+        ended == JOB_VACATE || ended == JOB_NONE || !failed)
         return false;
     node->failed++;
     begin(node, JOB_STOP);
@@ -536,6 +547,15 @@ static void pacemaker(struct machine *node)
 
 /* --- faults --- */
 
+void cluster_crash(struct machine *node)
+{
+    const bool steps = cluster.fast && node->server->runs;
+
+    cluster_halt(node);
+    if (steps)
+        begin(node, JOB_VACATE);
+}
+
 void cluster_cut_power(struct machine *node)
 {
     cluster_halt(node);
@@ -593,7 +613,7 @@ void cluster_fault(void)
     case 3: /* what it received is in the kernel's hands */
         if (node->server->runs)
             model_say("%s: the server dies", node->server->name);
-        cluster_halt(node);
+        cluster_crash(node);
         break;
     case 4:
         kill_agent(node);

@@ -31,7 +31,8 @@ enum job {
     JOB_HOLD,
     JOB_TEND,
     JOB_RELEASE,
-    JOB_STEP
+    JOB_STEP,
+    JOB_VACATE
 };
 
 /* What Pacemaker knows of a node, and its agent's action there. */
@@ -97,6 +98,7 @@ bool cluster_forget(void);
 bool cluster_abandon(void);
 
 void cluster_halt(struct machine *node);
+void cluster_crash(struct machine *node); /* a last step follows */
 void cluster_cut_power(struct machine *node);
 void cluster_cut_off(struct machine *node, bool off);
 

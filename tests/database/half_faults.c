@@ -96,6 +96,19 @@ static const char *on_to_next_standby(void)
                : "a successor that hangs does not give way to the next";
 }
 
+/* Its term has only just begun. */
+static const char *lose_new_primary(struct machine *target)
+{
+    if (!cluster_await(has_moved) ||
+        !record_is_primary(&cluster.record, target->server->name))
+        return NULL;
+    term = cluster.record.term;
+    cluster_cut_power(target);
+    return cluster_await(has_moved)
+               ? NULL
+               : "a move whose target opens and fails waits for the fencing";
+}
+
 /* The old primary has handed over, and its successor hangs or is gone. */
 static const char *target_fails(void)
 {
@@ -114,12 +127,33 @@ static const char *target_fails(void)
     cluster.fencing = true;
     target = node_named(record_successor(&cluster.record));
     if (model_chance(2) == 0)
+        return lose_new_primary(target);
+    if (model_chance(2) == 0)
         cluster_cut_power(target);
     else
         target->stalled = target->hangs = true;
     return cluster_await(has_moved)
                ? NULL
                : "a move whose target fails waits for the fencing";
+}
+
+/* With one of three nodes down, the successor has no lease. */
+static const char *successor_crashes(void)
+{
+    if (servers_count != 3 || cluster.policy.strict)
+        return NULL;
+    cluster_cut_power(primary);
+    cluster_await(has_moved);
+    cluster_steps(STEPS);
+    primary = node_named(cluster.record.primary);
+    term = cluster.record.term;
+    primary->disabled = true;
+    cluster_crash(primary);
+    const bool moved = cluster_await(has_moved);
+
+    primary->disabled = false;
+    return moved ? NULL
+                 : "a crash of a primary without a lease waits for Pacemaker";
 }
 
 /* --- defects --- */
@@ -178,7 +212,8 @@ const char *half_faults_try(uint64_t number)
         all_but_one_stall,       all_stall,
         back_to_primary,         on_to_next_standby,
         one_standby_is_sound,    no_standby_is_sound,
-        primary_refuses_clients, target_fails};
+        primary_refuses_clients, target_fails,
+        successor_crashes};
     size_t which = number % (sizeof situations / sizeof situations[0]);
 
     primary = cluster_promoted();

@@ -5,7 +5,12 @@
 
 #include "agents/database/fast/resident_core.h"
 
-enum { LEASE_MS = 400, TEND_MS = LEASE_MS / 4, PAUSE_STEPS = 300 };
+enum {
+    LEASE_MS = 400,
+    TEND_MS = LEASE_MS / 4,
+    PAUSE_STEPS = 300,
+    PREPARE_STEPS = 200
+};
 
 /* What resident.c, step.c and the kernel are to the core. */
 static struct resident {
@@ -22,7 +27,9 @@ static struct resident {
     struct record record;         /* as last announced */
     struct simulation simulation; /* what Pacemaker would answer */
     bool has_role, interrupted;
-    bool leaves; /* it has handed over, and is stopped next */
+    bool prepares,
+        prepared; /* the step has asked for a filter, and was told of it */
+    bool leaves;  /* it has handed over, and is stopped next */
 } residents[NODES];
 
 static const struct machine *holder;
@@ -109,14 +116,21 @@ bool residents_admit_clients(const struct machine *node)
     return admits_clients(resident_of(node));
 }
 
+bool residents_has_filter(const struct machine *node)
+{
+    return resident_of(node)->filter.enforced;
+}
+
 static void start_step(struct resident *resident, uint64_t facts)
 {
     if (resident->step != NO_STEP)
         servers_broken = "two steps run at once";
     resident->step = STEP_BEGINS;
+    resident->prepares = resident->prepared = false;
     resident->lease =
         (struct failover_lease){.managed = (facts & STEP_MANAGED) != 0,
                                 .wanted = true,
+                                .has_role = resident->has_role,
                                 .backed = (facts & STEP_BACKED) != 0,
                                 .guarded = (facts & STEP_GUARDED) != 0,
                                 .vacant = (facts & STEP_VACANT) != 0};
@@ -162,6 +176,9 @@ static void perform(const struct machine *node, struct resident_effect effect,
         break;
     case RESIDENT_INTERRUPT_STEP:
         resident->interrupted = true;
+        break;
+    case RESIDENT_TELL_PREPARED:
+        resident->prepared = true;
         break;
     case RESIDENT_EXIT:
         servers_broken = "a resident process ends despite failover=fast";
@@ -229,8 +246,7 @@ static void give_early_order(const struct machine *node)
         failover_order(&failover, record, &resident_of(node)->lease);
 
     if (reaches_group(node) &&
-        (order == FAILOVER_BARRED ||
-         (order == FAILOVER_HOLD && record_is_leased(record))))
+        failover_is_order_urgent(&failover, record, &resident_of(node)->lease))
         say(node, (struct step_order){.order = order, .term = record->term});
 }
 
@@ -372,6 +388,32 @@ static void assume_role(void *context)
     model_others();
 }
 
+static void prepare(void *context)
+{
+    resident_of(context)->prepares = true;
+    say(context, (struct step_order){.order = FAILOVER_PROBE,
+                                     .prepares = true,
+                                     .term = cluster.record.term});
+}
+
+static bool is_prepared(void *context, bool waits)
+{
+    struct resident *resident = resident_of(context);
+
+    for (int i = 0; i < PREPARE_STEPS && waits && resident->prepares &&
+                    !resident->prepared && !model_is_unlucky(8);
+         i++)
+        model_others();
+    if (resident->prepared)
+        resident->lease.guarded = resident->lease.backed = true;
+    return resident->prepared;
+}
+
+static void watch(void *context, uint64_t term)
+{
+    say(context, (struct step_order){.order = FAILOVER_WATCH, .term = term});
+}
+
 static bool pause_for_others(void *context)
 {
     (void)context;
@@ -397,6 +439,9 @@ enum failover_result residents_step(struct machine *node)
     resident->lease.is_stalled = is_stalled;
     resident->lease.take = take_again;
     resident->lease.assume_role = assume_role;
+    resident->lease.prepare = prepare;
+    resident->lease.is_prepared = is_prepared;
+    resident->lease.watch = watch;
     resident->lease.pause = pause_for_others;
     resident->lease.linger = linger;
     resident->lease.context = node;

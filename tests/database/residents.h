@@ -37,5 +37,6 @@ void residents_check(void);
 bool residents_hand_over(struct machine *node);
 
 bool residents_admit_clients(const struct machine *node);
+bool residents_has_filter(const struct machine *node);
 
 #endif

@@ -620,6 +620,8 @@ int lifecycle_notify(struct ocf *ocf)
         prepare_stop(ocf);
     if (!lifecycle_is_notice(NULL, "promote") || program.promoted)
         return OCF_SUCCESS;
+    /* As a monitor, it may wait for a new primary that has failed. */
+    turn_yield(lifecycle_is_notice("post", "promote") && fast_is_wanted(ocf));
     contact_begin(&action, ocf);
     if (lifecycle_is_notice("pre", "promote"))
         prepare_promotion(&action);

@@ -221,6 +221,10 @@ static void perform(struct resident *resident, struct resident_effect effect,
                                      ? SIGKILL
                                      : PROGRAM_INTERRUPT);
         break;
+    case RESIDENT_TELL_PREPARED:
+        if (resident->step > 0)
+            syscall(SYS_tgkill, resident->step, resident->step, STEP_PREPARED);
+        break;
     case RESIDENT_WATCH_SERVER:
         watch_server(resident, (pid_t)effect.value);
         break;

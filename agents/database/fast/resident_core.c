@@ -65,9 +65,9 @@ enum cause {
 };
 
 typedef void action(const struct turn *turn);
-static action stand_down, stop_renewing, remove_filter, ask_if_candidate, ask,
-    arm_and_ask, take_over, await_vacancy, begin_lease, extend_lease,
-    admit_clients, ask_again, lose_backing, lapse, offer, give_up;
+static action stand_down, step_aside, stop_renewing, remove_filter,
+    ask_if_candidate, ask, arm_and_ask, take_over, await_vacancy, begin_lease,
+    extend_lease, admit_clients, ask_again, lose_backing, lapse, offer, give_up;
 
 /* A cause that has no row in a state changes nothing. */
 /* clang-format off */
@@ -78,10 +78,12 @@ static const struct transition {
     action *act;
 } TRANSITIONS[] = {
     /* A node that can neither serve under a lease nor take over. */
-    {ANY,                 TOLD_IDLE,   RESIDENT_IDLE,      stand_down},
+    {UNLEASED,            TOLD_IDLE,   RESIDENT_IDLE,      stand_down},
+    {LEASED,              TOLD_IDLE,   RESIDENT_IDLE,      step_aside},
 
     /* A standby that may succeed the primary. */
-    {ANY,                 TOLD_WATCH,  RESIDENT_WATCHING,  stand_down},
+    {UNLEASED,            TOLD_WATCH,  RESIDENT_WATCHING,  stand_down},
+    {LEASED,              TOLD_WATCH,  RESIDENT_WATCHING,  step_aside},
     {WATCHING,            DUE,         SAME,               ask_if_candidate},
     {WATCHING,            REFUSED,     SAME,               await_vacancy},
     {WATCHING,            GRANTED,     SAME,               take_over},
@@ -194,6 +196,13 @@ static void stand_down(const struct turn *turn)
 {
     stop_renewing(turn);
     remove_filter(turn);
+}
+
+/* The record no longer relies on this filter, and a successor may want the lease. */
+static void step_aside(const struct turn *turn)
+{
+    stand_down(turn);
+    emit(turn, RESIDENT_RELEASE_LEASE, 0);
 }
 
 static void vacate(const struct turn *turn)
@@ -499,7 +508,28 @@ static void on_renewed(const struct turn *turn)
     if (before->enforced != turn->event->filter.enforced ||
         before->works != turn->event->filter.works)
         want_step(turn);
+    if (turn->core->last_step.prepares_until_ms != 0 && !before->enforced &&
+        turn->event->filter.enforced)
+        emit(turn, RESIDENT_TELL_PREPARED, 0);
     start_due_job(turn);
+}
+
+/* No standby can claim a term before the record relies on the filter, so the lease under which that is put
+ * in place needs no step to verify it. */
+static void prepare_filter(const struct turn *turn)
+{
+    struct resident_core *core = turn->core;
+
+    /* The old primary is about to release it. The first grant may precede the last voter's answer. */
+    if (!turn->event->grant.held)
+        core->last_step.prepares_until_ms = turn->now_ms + STEP_PREPARE_MS;
+    if (turn->event->grant.backed && !turn->event->filter.enforced) {
+        core->last_step.covered = true;
+        core->lease.due_ms = 0;
+        fire(turn, VERIFIED);
+    } else if (turn->now_ms < core->last_step.prepares_until_ms) {
+        core->lease.due_ms = turn->now_ms + TICK_MS;
+    }
 }
 
 /* A grant that arrives after the last one has expired begins a new lease. */
@@ -509,6 +539,9 @@ static void on_grant(const struct turn *turn)
 
     check_expiry(turn);
     fire(turn, event->grant.held ? GRANTED : REFUSED);
+    if (turn->core->last_step.prepares_until_ms != 0 &&
+        is_in(turn->core->state, PROBES))
+        prepare_filter(turn);
     if (!event->grant.held && has_given_up(turn) &&
         turn->core->simulation.maintained)
         fire(turn, ABANDONED);
@@ -522,6 +555,8 @@ static void on_order(const struct turn *turn)
     enum resident_state before = core->state;
 
     plan_next_step(turn);
+    core->last_step.prepares_until_ms =
+        order.prepares ? turn->now_ms + STEP_PREPARE_MS : 0;
     if (order.counted)
         core->facts &= ~(unsigned)STEP_LAPSED;
     if (order.final)
@@ -553,6 +588,7 @@ static void on_order(const struct turn *turn)
 
 static void on_step_end(const struct turn *turn)
 {
+    turn->core->last_step.prepares_until_ms = 0;
     end_job(turn, &turn->core->step);
 }
 
@@ -591,7 +627,7 @@ static void on_record(const struct turn *turn)
 }
 
 /* A standby's step may be waiting for the primary that has fallen silent. A step ignores the
- * interruption once it has read that it is the primary's, or that the term is ending. */
+ * interruption once it has a primary's turn, or has read that the term is ending. */
 static void on_ending(const struct turn *turn)
 {
     turn->core->last_step.ending = true;

@@ -12,7 +12,7 @@
  *
  * INVARIANTS (tests/unit/agents/database/fast/test_resident_core.c, tests/database/run-mutants)
  *   The filter admits clients only under a lease that has not lapsed since before a step read
- *   in the record that this node is the primary.
+ *   in the record that this node is the primary, or since before the record could rely on the filter.
  *   The filter's timer starts before the lease is asked for, and is shorter than the lease.
  *   The filter closes before the lease is released.
  *   At most one step runs, and no renewal waits for it.
@@ -92,6 +92,7 @@ struct resident_effects {
             RESIDENT_START_ASSESSMENT,
             RESIDENT_INTERRUPT_STEP,
             RESIDENT_KILL_STEP,
+            RESIDENT_TELL_PREPARED,
             RESIDENT_WATCH_SERVER, /* value: its pid, or 0 */
             RESIDENT_LOG_LAPSE,
             RESIDENT_EXIT
@@ -130,6 +131,7 @@ struct resident_core {
         bool covered; /* by one unbroken lease, since before it began */
         bool ending;  /* was announced since then, and no other change */
         bool followed;
+        uint64_t prepares_until_ms; /* 0: it expects no filter */
     } last_step;
 };
 

@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
@@ -49,7 +50,8 @@ struct step {
     uint64_t others_until_ms, linger_until_ms;
     struct ctl *control;
     bool took_lease;
-    bool relieves; /* a primary that has stalled */
+    bool prepares, has_waited; /* for its filter */
+    bool relieves;             /* a primary that has stalled */
 };
 
 /* --- the lease --- */
@@ -174,7 +176,7 @@ static bool pause_for_others(void *context)
     if (step->others_until_ms == 0)
         step->others_until_ms =
             ocf_now_ms() + OTHERS_MS +
-            (step->lease.guarded
+            ((step->facts & STEP_GUARDED) != 0
                  ? (uint64_t)ocf_number(step->action.ocf, DATABASE_LEASE)
                  : 0);
     poll(NULL, 0, PAUSE_MS);
@@ -205,14 +207,22 @@ static void say(const void *bytes, size_t len)
         exit(OCF_ERR_GENERIC);
 }
 
-/* Before the step has the turn: if a successor has taken over, an action soon ends the holder. */
-static void count_alarm(struct step *step)
+/* Before the step has the turn: if a successor has taken over, an action soon ends the holder.
+ * The alarm was right if the group has kept this step waiting for longer than any lease. */
+static void count_alarm(struct step *step, uint64_t waited_ms)
 {
     struct record_store_conn *store = &step->action.store;
     const char *key = GROUP_KEY(store, ALARMS_KEY, NULL);
     const struct step_order counted = {.order = FAILOVER_KEEP, .counted = true};
 
-    if ((step->facts & STEP_LAPSED) == 0 || GROUP_ASK(store, "MULTI") == NULL)
+    if ((step->facts & STEP_LAPSED) == 0)
+        return;
+    if (waited_ms >> DOUBLINGS >
+        (uint64_t)ocf_number(step->action.ocf, DATABASE_LEASE)) {
+        say(&counted, sizeof counted);
+        return;
+    }
+    if (GROUP_ASK(store, "MULTI") == NULL)
         return;
     /* A write that gets no answer may still count, so it is not repeated. */
     say(&counted, sizeof counted);
@@ -236,6 +246,53 @@ static bool linger(void *context, const char *primary)
     }
     poll(NULL, 0, LINGER_PAUSE_MS);
     return ocf_now_ms() < step->linger_until_ms;
+}
+
+static sigset_t prepared_signal(void)
+{
+    sigset_t signals;
+
+    sigemptyset(&signals);
+    sigaddset(&signals, STEP_PREPARED);
+    return signals;
+}
+
+static void prepare(void *context)
+{
+    struct step *step = context;
+    struct step_order order = step->order;
+    const sigset_t signals = prepared_signal();
+
+    sigprocmask(SIG_BLOCK, &signals, NULL);
+    step->prepares = true;
+    order.order = FAILOVER_PROBE;
+    order.prepares = true;
+    say(&order, sizeof order);
+}
+
+static bool is_prepared(void *context, bool waits)
+{
+    struct step *step = context;
+    const sigset_t signals = prepared_signal();
+    struct timespec left = {0, 0};
+
+    if (!step->prepares)
+        return false;
+    if (waits && !step->has_waited)
+        left.tv_nsec = STEP_PREPARE_MS * 1000000L;
+    step->has_waited |= waits;
+    if (!step->lease.guarded && sigtimedwait(&signals, NULL, &left) > 0)
+        step->lease.guarded = step->lease.backed = true;
+    return step->lease.guarded;
+}
+
+static void watch(void *context, uint64_t term)
+{
+    struct step *step = context;
+
+    step->order.order = FAILOVER_WATCH;
+    step->order.term = term;
+    say(&step->order, sizeof step->order);
 }
 
 /* Logs, and keeps for the tool, why the primary has no lease. */
@@ -338,10 +395,14 @@ static void begin(struct step *step, struct ocf *ocf)
         .backed = (step->facts & STEP_BACKED) != 0,
         .guarded = (step->facts & STEP_GUARDED) != 0,
         .vacant = (step->facts & STEP_VACANT) != 0,
+        .has_role = role_is_held(ocf),
         .can_serve = can_serve,
         .is_stalled = is_stalled,
         .take = take_lease,
         .assume_role = assume_role,
+        .prepare = prepare,
+        .is_prepared = is_prepared,
+        .watch = watch,
         .pause = pause_for_others,
         .linger = linger,
         .note_routine = turn_yield,
@@ -436,6 +497,8 @@ static void run_with_turn(struct step *step, struct record *record)
         step->order.order =
             role_tell(action->ocf, ROLE_LOST) ? FAILOVER_IDLE : FAILOVER_BARRED;
         step->order.final = true;
+        if (step->order.order == FAILOVER_IDLE && program.answered)
+            failover_vacate(&action->failover, &step->lease);
         incident_note_closing(action->ocf, "its server has ended");
         if (!is_reported(step, record))
             report_crash(action);
@@ -470,6 +533,24 @@ static bool is_awaited(const struct step *step, const struct record *record)
             own == (record->ending ? STATE_STANDBY : STATE_DETACHED));
 }
 
+/* A primary's step may be waiting for the demotion, and only a new one releases the lease for its successor. */
+static bool take_turn(const struct step *step, const struct record *record)
+{
+    const bool serves =
+        !record->ending && record_is_primary(record, step->action.self);
+
+    if (serves)
+        turn_yield(true);
+    const bool taken =
+        turn_take(step->action.ocf,
+                  is_awaited(step, record) ? TURN_AWAITED : TURN_ROUTINE,
+                  ocf_now_ms() + (step->lease.vacant ? RECORD_MS : TURN_MS));
+
+    if (serves)
+        turn_yield(false);
+    return taken;
+}
+
 /* A step that hangs would keep the next one from verifying the lease. */
 static bool would_hang(const struct step *step)
 {
@@ -490,20 +571,18 @@ int step_run(struct ocf *ocf)
         action_note_reopening(&step.action, RECORD_MS);
     /* The record may change between the read and the answer. */
     turn_yield(true);
-    /* Clients or a successor wait for this. So it waits for no other action or server. */
+    const uint64_t asked_ms = ocf_now_ms();
+
     if (find_order(&step, &record) &&
-        (step.order.order == FAILOVER_BARRED ||
-         (step.order.order == FAILOVER_HOLD && record_is_leased(&record))))
+        failover_is_order_urgent(&step.action.failover, &record, &step.lease))
         say(&step.order, sizeof step.order);
     if (record.ending || record_is_primary(&record, step.action.self))
         turn_yield(false);
     if ((step.facts & STEP_CLOSED) != 0)
         action_note_reopening(&step.action, 0);
     if (!would_hang(&step))
-        count_alarm(&step);
-    if (!would_hang(&step) &&
-        turn_take(ocf, is_awaited(&step, &record) ? TURN_AWAITED : TURN_ROUTINE,
-                  ocf_now_ms() + (step.lease.vacant ? RECORD_MS : TURN_MS))) {
+        count_alarm(&step, ocf_now_ms() - asked_ms);
+    if (!would_hang(&step) && take_turn(&step, &record)) {
         run_with_turn(&step, &record);
     } else {
         step.order.order = FAILOVER_KEEP;

@@ -36,11 +36,16 @@ enum step_fact {
     STEP_CLOSED = 128 /* the filter admits neither clients nor standbys */
 };
 
+/* Tells a step that `prepares` that the filter is in place. Only its main thread blocks it. */
+#define STEP_PREPARED SIGUSR2
+enum { STEP_PREPARE_MS = 150 }; /* how long a planned move waits for that */
+
 struct step_order {
     enum failover_order order;
     bool wanted;   /* failover=fast */
     bool final;    /* the step has done its work */
-    bool counted;  /* it counts STEP_LAPSED as a false alarm */
+    bool counted;  /* no later step may count STEP_LAPSED */
+    bool prepares; /* with FAILOVER_PROBE: as `prepare` of failover.h */
     bool again;    /* another one is needed soon */
     bool followed; /* the standby is connecting to a primary */
     bool applying; /* because the standby has a backlog, which is no error */

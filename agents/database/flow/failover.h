@@ -22,7 +22,8 @@
  *   lease ends, the primary or a standby that can takes its place in the record.
  *
  *   Pacemaker's choice of another standby ends that at any point, as an ordinary move. In a planned
- *   move, the primary names its successor (failover_hand_over), which then needs no lease.
+ *   move, the primary names its successor (failover_hand_over), which then needs no lease. It gets one
+ *   if it can, so that its own failure need not wait for Pacemaker at any time.
  *
  *   An action that is killed leaves a record and a server from which the next one continues.
  *
@@ -275,6 +276,12 @@ struct failover_lease {
     bool (*take)(void *context, bool whole);
     /* Takes the primary's role, once the server has every write. */
     void (*assume_role)(void *context);
+    /* For a successor without a filter: the resident process is to get the lease, and put one in place. */
+    void (*prepare)(void *context);
+    /* Whether it has done so; then `guarded` and `backed` are set. `waits`: for a moment. */
+    bool (*is_prepared)(void *context, bool waits);
+    /* Orders FAILOVER_WATCH before the step ends. */
+    void (*watch)(void *context, uint64_t term);
     /* Waits a moment for other nodes. False: the step has waited long enough. */
     bool (*pause)(void *context);
     /* On an isolated standby: waits a moment for another node to replace `primary`. False: long
@@ -297,6 +304,16 @@ bool failover_has_role(const struct failover *failover, bool promoted,
 enum failover_order failover_order(const struct failover *failover,
                                    const struct record *record,
                                    const struct failover_lease *lease);
+
+/* Whether clients or a successor wait for that order, so that it precedes the step's turn. */
+bool failover_is_order_urgent(const struct failover *failover,
+                              const struct record *record,
+                              const struct failover_lease *lease);
+
+/* For a step whose server has ended, and whose node has given up the role. If it was a primary without a
+ * lease, the record now says that it serves only under one. So a standby goes ahead. */
+void failover_vacate(struct failover *failover,
+                     const struct failover_lease *lease);
 
 /* Why the record's primary cannot serve under a lease; NULL: it can. */
 const char *failover_lease_obstacle(const struct failover *failover,

@@ -4,21 +4,6 @@
 #include <string.h>
 
 #include "agents/database/flow/failover_steps.h"
-#include "agents/database/rules/node_list.h"
-
-static bool is_standby(const struct record *record,
-                       const struct record_node *node)
-{
-    return state_of(record, node) == STATE_STANDBY;
-}
-
-static bool is_candidate(const struct failover *failover,
-                         const struct record *record,
-                         const struct record_node *node)
-{
-    return is_standby(record, node) &&
-           !node_list_has(failover->policy.nofailover, node->name);
-}
 
 static bool is_ready(const struct failover *failover,
                      const struct fitness_view *view, const char *name)
@@ -26,7 +11,7 @@ static bool is_ready(const struct failover *failover,
     const struct record *record = &view->record;
     const struct record_node *node = record_get(record, name);
 
-    return is_candidate(failover, record, node) &&
+    return failover_is_candidate(failover, record, node) &&
            fitness_may_succeed(view, (size_t)(node - record->nodes));
 }
 
@@ -204,96 +189,6 @@ bool failover_has_role(const struct failover *failover, bool promoted, bool had)
            (had || failover->out.state == HEALTH_PRIMARY);
 }
 
-/* --- the primary's lease --- */
-
-const char *failover_lease_obstacle(const struct failover *failover,
-                                    const struct record *record,
-                                    const struct failover_lease *lease)
-{
-    bool standbys = false;
-
-    for (size_t i = 0; i < record->count; i++)
-        standbys =
-            standbys || is_candidate(failover, record, &record->nodes[i]);
-    if (!lease->wanted)
-        return "the lease is turned off";
-    if (!lease->managed)
-        return "Pacemaker does not manage the primary";
-    if (!site_may_open(record))
-        return "this site is not the active one";
-    if (failover->policy.acks == 0)
-        return "replication is asynchronous";
-    if (record->acks == 0 || !standbys)
-        return "no standby has every write and may be promoted";
-    if (!lease->backed)
-        return "without the primary's node, the replica group has no majority "
-               "on direct connections";
-    return NULL;
-}
-
-/* The filter is in place before the record relies on it, and until it no longer does. */
-static enum failover_result settle_lease(struct failover *failover,
-                                         const struct failover_lease *lease)
-{
-    struct record record, next;
-    bool leased;
-
-    if (failover_read_record(failover, &record) != 0)
-        return FAILOVER_UNKNOWN;
-    if (!record_is_primary(&record, failover->self) || record.ending)
-        return FAILOVER_DONE;
-    leased = failover_lease_obstacle(failover, &record, lease) == NULL &&
-             (lease->guarded || record_is_leased(&record));
-    if (leased == record_is_leased(&record))
-        return FAILOVER_DONE;
-    next = record;
-    next.leased = leased ? record.term : 0;
-    return failover_write_result(
-        failover_write_record(failover, STATE_ON_UPDATE, &record, &next));
-}
-
-/* Whether this standby could succeed the primary, or take the place of a successor. */
-static bool may_succeed(const struct failover *failover,
-                        const struct record *record,
-                        const struct failover_lease *lease)
-{
-    const struct record_node *own = record_get(record, failover->self);
-
-    if (!lease->managed || record->acks == 0)
-        return false;
-    if (!record->ending)
-        return record_is_leased(record) && is_candidate(failover, record, own);
-    return record_awaits_lease(record) && record_is_final(record, own) &&
-           own->member &&
-           failover_successor(failover, record) == FAILOVER_ANOTHER_NODE;
-}
-
-enum failover_order failover_order(const struct failover *failover,
-                                   const struct record *record,
-                                   const struct failover_lease *lease)
-{
-    const struct record_node *own = record_get(record, failover->self);
-    struct failover_lease backed = *lease;
-
-    backed.backed = true;
-    /* A former primary that has not been isolated yet is neither final nor a member. */
-    if (!record_is_primary(record, failover->self)) {
-        if (own != NULL && !own->final && !own->member)
-            return FAILOVER_BARRED;
-        return may_succeed(failover, record, lease) ? FAILOVER_WATCH
-                                                    : FAILOVER_IDLE;
-    }
-    if (record->ending)
-        return *record_successor(record) != '\0' ? FAILOVER_BARRED
-                                                 : FAILOVER_KEEP;
-    if (record_is_leased(record) ||
-        failover_lease_obstacle(failover, record, lease) == NULL)
-        return FAILOVER_HOLD;
-    return failover_lease_obstacle(failover, record, &backed) == NULL
-               ? FAILOVER_PROBE
-               : FAILOVER_IDLE;
-}
-
 /* --- who is to serve --- */
 
 static bool can_open(const struct record *record, const char *name,
@@ -336,7 +231,7 @@ static bool has_claim(const struct failover *failover,
     const struct record *record = &view->record;
 
     if (!failover_may_cancel(failover, record) &&
-        !may_succeed(failover, record, failover->mode.step))
+        !failover_may_succeed(failover, record, failover->mode.step))
         return false;
     return record->ending ? displaces(failover, record)
                           : is_ready(failover, view, failover->self);
@@ -411,16 +306,6 @@ static int claim(struct failover *failover, struct record *record)
     return 0;
 }
 
-/* Whether this node has closed for a planned move, and its successor has not begun a term. */
-static bool has_handed_over(const struct failover *failover,
-                            const struct record *record)
-{
-    return record->ending && !record_awaits_lease(record) &&
-           strcmp(record->primary, failover->self) == 0 &&
-           !record_is_primary(record, failover->self) &&
-           failover_successor(failover, record) == FAILOVER_ANOTHER_NODE;
-}
-
 /* A closed port is no sign: a successor may restart its server. */
 static bool is_target_lost(struct failover *failover,
                            const struct record *record)
@@ -445,7 +330,7 @@ static int abandon_move(struct failover *failover, struct record *record)
     failover->out.in_doubt = true;
     if (failover_read_view(failover, &view) != 0)
         return 1;
-    if (has_handed_over(failover, &view.record) &&
+    if (failover_has_handed_over(failover, &view.record) &&
         can_open(&view.record, failover->self, &failover->policy) &&
         is_target_lost(failover, &view.record) &&
         lease->can_serve(lease->context, failover->self)) {
@@ -482,13 +367,16 @@ static void decline(struct failover *failover)
 
 static enum failover_result go_ahead(struct failover *failover,
                                      const struct failover_lease *lease,
-                                     bool needs_lease)
+                                     const struct record *old)
 {
+    const bool needs_lease = record_awaits_lease(old);
     enum failover_result result;
     struct record record;
 
     failover->mode.goes_ahead = true;
     failover->policy.despite_loss = false;
+    if (!needs_lease)
+        failover_lease_prepare(failover, old);
     result = failover_demote(failover, false);
     if (result != FAILOVER_DONE)
         return result;
@@ -501,6 +389,7 @@ static enum failover_result go_ahead(struct failover *failover,
              failover_successor(failover, &record) == FAILOVER_THIS_NODE);
     if (result == FAILOVER_WAITS && !needs_lease)
         decline(failover);
+    lease->is_prepared(lease->context, false); /* for the step's order */
     return result;
 }
 
@@ -546,13 +435,14 @@ static enum failover_result tend_server(struct failover *failover,
                  status.writable;
     if (claims && claim(failover, &record) != 0)
         return FAILOVER_UNKNOWN;
-    if (!promoted && lease->managed && has_handed_over(failover, &record) &&
+    if (!promoted && lease->managed &&
+        failover_has_handed_over(failover, &record) &&
         abandon_move(failover, &record) != 0)
         return FAILOVER_UNKNOWN;
     /* The primary's clients wait for its order; and a standby must not wait for a silent source. */
     if (claims &&
         (promoted ? record_is_primary(&record, failover->self)
-                  : may_succeed(failover, &record, lease)) &&
+                  : failover_may_succeed(failover, &record, lease)) &&
         !record.ending)
         return FAILOVER_DONE;
     note_routine(lease, !promoted && !record.ending &&
@@ -571,18 +461,19 @@ static enum failover_result tend_server(struct failover *failover,
     }
     if (record.ending &&
         failover_successor(failover, &record) == FAILOVER_THIS_NODE)
-        return go_ahead(failover, lease, record_awaits_lease(&record));
+        return go_ahead(failover, lease, &record);
     /* A monitor would first ask about the source, which may be silent. */
     if (record.ending &&
-        is_standby(&record, record_get(&record, failover->self)))
+        state_of(&record, record_get(&record, failover->self)) == STATE_STANDBY)
         return close_and_follow(failover, lease, &record);
+    failover_lease_watch(failover, &record);
     return failover_monitor_standby(failover);
 }
 
 enum failover_result failover_step(struct failover *failover, bool promoted,
                                    const struct failover_lease *lease)
 {
-    enum failover_result result = settle_lease(failover, lease);
+    enum failover_result result = failover_lease_settle(failover, lease);
 
     failover->mode.step = lease;
     return result == FAILOVER_DONE ? tend_server(failover, promoted, lease)

@@ -565,6 +565,7 @@ static enum failover_result join(struct failover *failover,
                                    &decision.next);
         if (rc != 0)
             return failover_again(failover_write_result(rc));
+        failover_lease_watch(failover, &decision.next);
         result = start_following(
             failover, decision.node,
             failover->mode.lingered && status->source[0] == '\0' &&

@@ -187,6 +187,19 @@ static bool assume_role(struct failover *failover)
     return true;
 }
 
+/* A claimant renews no lease before this, so that it can be displaced. Returns as a store does. */
+static int begin_term(struct failover *failover, const struct record *old,
+                      struct record *next)
+{
+    if (was_handed_over(failover, old))
+        failover_lease_begin(failover, next);
+    const int rc = failover_write_record(failover, STATE_ON_PROMOTE, old, next);
+
+    if (rc == 0 && failover->mode.goes_ahead && record_awaits_lease(old))
+        failover_lease_prepare(failover, next);
+    return rc;
+}
+
 /* A forgotten primary may hand over to this node after Pacemaker has promoted it. Then there is
  * nothing to go ahead of. Returns as a store does. */
 static int read_without_own_succession(struct failover *failover,
@@ -253,8 +266,7 @@ enum failover_result failover_promote_reported(struct failover *failover)
                 return result;
             if (failover->mode.goes_ahead && !assume_role(failover))
                 return FAILOVER_WAITS;
-            rc = failover_write_record(failover, STATE_ON_PROMOTE, &view.record,
-                                       &decision.next);
+            rc = begin_term(failover, &view.record, &decision.next);
             if (rc == 0)
                 return failover_promote_server(failover, &decision.next);
             result = failover_write_result(rc);

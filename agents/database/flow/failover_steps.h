@@ -6,6 +6,7 @@
  *      failover.c           the record, the server, demotion and health
  *      failover_copy.c      whole copies
  *      failover_site.c      a second site
+ *      failover_lease.c     when the record relies on the lease
  *      failover_promote.c   promotion
  *      failover_monitor.c   the monitors
  *      failover_fast.c      going ahead of Pacemaker, and being confirmed
@@ -102,6 +103,36 @@ bool failover_site_admits(const struct failover *failover,
 /* Otherwise these are the steps, as far as they can be taken now. At a standby site, it also makes a
  * node that has reported the relay. */
 enum failover_result failover_site_lead(struct failover *failover);
+
+/* --- failover_lease.c --- */
+
+/* Whether that node follows the primary, and may be promoted. */
+bool failover_is_candidate(const struct failover *failover,
+                           const struct record *record,
+                           const struct record_node *node);
+
+/* Whether this standby could succeed the primary, or take the place of a successor. */
+bool failover_may_succeed(const struct failover *failover,
+                          const struct record *record,
+                          const struct failover_lease *lease);
+
+/* Whether this node has closed for a planned move, and its successor has not begun a term. */
+bool failover_has_handed_over(const struct failover *failover,
+                              const struct record *record);
+
+/* The filter is in place before the record relies on it, and until it no longer does. */
+enum failover_result failover_lease_settle(struct failover *failover,
+                                           const struct failover_lease *lease);
+
+/* In a successor's step. The first asks for the filter. If that comes in time, the second lets the term
+ * of *next begin under the lease. */
+void failover_lease_prepare(const struct failover *failover,
+                            const struct record *record);
+void failover_lease_begin(const struct failover *failover, struct record *next);
+
+/* Within a standby's step, before work that may wait for a silent primary. */
+void failover_lease_watch(const struct failover *failover,
+                          const struct record *record);
 
 /* --- failover_promote.c --- */
 

@@ -45,6 +45,7 @@ static const char *const EFFECT_NAMES[] = {
     [RESIDENT_START_ASSESSMENT] = "assess",
     [RESIDENT_INTERRUPT_STEP] = "interrupt",
     [RESIDENT_KILL_STEP] = "kill",
+    [RESIDENT_TELL_PREPARED] = "prepared",
     [RESIDENT_WATCH_SERVER] = "server",
     [RESIDENT_LOG_LAPSE] = "lapse",
     [RESIDENT_EXIT] = "exit"};
@@ -369,6 +370,48 @@ static void a_probe_needs_no_filter_and_its_lease_carries_over(void **state)
     assert_int_equal(core.state, RESIDENT_SERVING);
 }
 
+static void begin_preparing(void)
+{
+    begin(FIRST, FAILOVER_IDLE);
+    begin_step();
+    say((struct step_order){.order = FAILOVER_PROBE, .prepares = true});
+    assert_string_equal(tick_after(0), "ask");
+    answer((struct step_grant){.held = true});
+    assert_string_equal(tell(RESIDENT_ON_RENEWED), "");
+    assert_string_equal(tick_after(TICK_MS), "ask");
+    answer(BACKED);
+    assert_string_equal(tell(RESIDENT_ON_RENEWED), "");
+}
+
+static const char *put_filter_in_place(void)
+{
+    assert_string_equal(tick_after(0), "arm ask");
+    assert_string_equal(answer(BACKED), "open end");
+    filter.enforced = true;
+    return tell(RESIDENT_ON_RENEWED);
+}
+
+static void a_successor_gets_its_filter_within_its_step(void **state)
+{
+    (void)state;
+    begin_preparing();
+    assert_string_equal(put_filter_in_place(), "prepared");
+    finish_step(FAILOVER_HOLD);
+    assert_int_equal(core.state, RESIDENT_SERVING);
+    assert_string_equal(say((struct step_order){.order = FAILOVER_IDLE}),
+                        "remove release");
+    begin_preparing();
+    tell(RESIDENT_ON_STEP_END);
+    assert_string_equal(put_filter_in_place(), "step");
+    begin_preparing();
+    put_filter_in_place();
+    tick_after(VALID_MS);
+    assert_string_equal(answer(BACKED), "lapse end");
+    tell(RESIDENT_ON_RENEWED);
+    finish_step(FAILOVER_HOLD);
+    assert_int_equal(core.state, RESIDENT_VERIFYING);
+}
+
 /* Returns the effects of the refusal after the last one that is borne. */
 static const char *refuse_for_long(struct simulation simulation)
 {
@@ -668,6 +711,7 @@ int main(void)
         cmocka_unit_test(a_barred_primary_keeps_its_filter_and_asks_no_more),
         cmocka_unit_test(a_filter_that_fails_is_not_opened_and_is_reported),
         cmocka_unit_test(a_probe_needs_no_filter_and_its_lease_carries_over),
+        cmocka_unit_test(a_successor_gets_its_filter_within_its_step),
         cmocka_unit_test(without_voters_only_maintenance_removes_the_filter),
         cmocka_unit_test(an_unfit_primary_offers_its_lease_ever_more_rarely),
         cmocka_unit_test(an_unmanaged_primary_offers_nothing),
