@@ -147,12 +147,16 @@ static void add_restart(json_t *result, const json_t *member)
               member, "pending_settings");
 }
 
+static const json_t *primary_of(const struct group *group)
+{
+    return group->primary != NULL ? group->primary : database_candidate(group);
+}
+
 static void add_standbys(const struct group *group, json_t *result,
                          bool unready)
 {
     TREE_EACH (member, group->tree, "members") {
-        if (!tree_is(member, "role", "promoted") &&
-            tree_has(member, "health") &&
+        if (member != primary_of(group) && tree_has(member, "health") &&
             defects_has(member, DEFECTS_UNREADY) == unready)
             add_restart(result, member);
     }
@@ -161,8 +165,6 @@ static void add_standbys(const struct group *group, json_t *result,
 static void make_plan(const struct group *group, const struct call *call,
                       json_t *result)
 {
-    const json_t *primary =
-        tree_find(group->tree, "members", "role", "promoted");
     const char *to = tree_get_text(successor_of(group), "node");
 
     check_order(group, call, result);
@@ -180,7 +182,7 @@ static void make_plan(const struct group *group, const struct call *call,
     add_standbys(group, result, true);
     add_standbys(group, result, false);
     add_step(result, "switchover", to);
-    add_restart(result, primary);
+    add_restart(result, primary_of(group));
 }
 
 static void print_step(const json_t *result, size_t at)

@@ -456,6 +456,22 @@ static void take_successor(struct view *view)
                  successor, open ? "has taken" : "is taking", view->name);
 }
 
+/* After a reload or a cleanup, Pacemaker lists the primary as unpromoted until its next monitor. */
+static void take_forgotten_primary(struct view *view)
+{
+    const struct record *record = &view->record;
+
+    if (view->promoted || record->ending)
+        return;
+    TREE_EACH (member, view->group->tree, "members") {
+        const struct place at = place_of(view, member, member_at);
+
+        if (runs(member) && record_is_primary(record, at.node) &&
+            at.health.state == HEALTH_PRIMARY && at.health.term == record->term)
+            tree_flag(member, "serves", true);
+    }
+}
+
 const json_t *database_candidate(const struct group *group)
 {
     return group->successor != NULL
@@ -658,6 +674,7 @@ void database_amend(struct group *group, const char *run_dir)
                      group->name, view.unreadable);
     take_sites(&view);
     take_successor(&view);
+    take_forgotten_primary(&view);
     take_last_errors(&view);
     reports_take_defects(group, view.reply);
     TREE_EACH (member, group->tree, "members") {
