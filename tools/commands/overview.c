@@ -11,6 +11,7 @@
 #include "tools/facts/database.h"
 #include "tools/facts/defects.h"
 #include "tools/facts/diagnose.h"
+#include "tools/facts/fast.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/lost_slots.h"
 #include "tools/facts/versions.h"
@@ -57,6 +58,17 @@ static bool is_held_off(const struct group *group, const json_t *member)
     return strstr(id, MOVE_CONSTRAINT) == id;
 }
 
+/* Without the record, only its score shows a node that has taken over ahead of Pacemaker. */
+static bool may_have_successor(const struct group *group)
+{
+    bool preferred = false;
+
+    TREE_EACH (member, group->tree, "members")
+        preferred |=
+            tree_has(member, "health") && tree_get_number(member, "score") > 1;
+    return preferred && group->indirect && fast_is_set(group->resource);
+}
+
 static const char *state_of(const struct group *group)
 {
     bool fault = tree_count(group->tree, "members", "sound") <
@@ -74,7 +86,9 @@ static const char *state_of(const struct group *group)
     if (tree_is(group->tree, "source", "files"))
         return "unknown";
     if (!tree_get_flag(group->tree, "serving"))
-        return cluster_is_disabled(group->resource) ? "disabled" : "DOWN";
+        return cluster_is_disabled(group->resource) ? "disabled"
+               : may_have_successor(group)          ? "unknown"
+                                                    : "DOWN";
     return !cluster_is_managed(group->cluster, group->resource) ? "unmanaged"
            : lacks_address(group)                               ? "DOWN"
            : database_is_unconfirmed(group)                     ? "unknown"
