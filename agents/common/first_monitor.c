@@ -42,15 +42,28 @@ static bool has_answered(const char *path, const char *interval)
     return fclose(file) != 0 || found;
 }
 
-int first_monitor(const char *action, int code)
+static bool find_path(char path[PATH_MAX])
 {
     const char *resource = getenv("OCF_RESOURCE_INSTANCE");
+
+    return resource != NULL && strchr(resource, '/') == NULL &&
+           snprintf(path, PATH_MAX, "%s/%s.monitors", paths_run_dir(),
+                    resource) < PATH_MAX;
+}
+
+bool first_monitor_is_awaited(void)
+{
+    char path[PATH_MAX];
+
+    return find_path(path) && access(path, F_OK) != 0;
+}
+
+int first_monitor(const char *action, int code)
+{
     const char *interval = getenv("OCF_RESKEY_CRM_meta_interval");
     char path[PATH_MAX];
 
-    if (resource == NULL || strchr(resource, '/') != NULL ||
-        snprintf(path, sizeof path, "%s/%s.monitors", paths_run_dir(),
-                 resource) >= (int)sizeof path)
+    if (!find_path(path))
         return code;
     if (first_monitor_follows(action))
         unlink(path);

@@ -16,6 +16,9 @@
 /* Whether Pacemaker restarts the monitors after that action. */
 bool first_monitor_follows(const char *action);
 
+/* No monitor has answered since then, so Pacemaker's transition waits for one. */
+bool first_monitor_is_awaited(void);
+
 /* The code that Pacemaker is given for an action that ended with `code`. */
 int first_monitor(const char *action, int code);
 

@@ -6,6 +6,7 @@
 #include <strings.h>
 #include <syslog.h>
 
+#include "agents/common/first_monitor.h"
 #include "agents/common/paths.h"
 #include "agents/database/actions/checkup.h"
 #include "agents/database/actions/demotion.h"
@@ -400,7 +401,10 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
     if (program.state == PROGRAM_STOPPED || program.state == PROGRAM_IDLE) {
         if (ocf_is_probe(ocf) && !program.answered)
             probe_report(ocf);
-        code = ocf_not_running(ocf);
+        /* A demotion may have stopped it, which nobody else reports. */
+        code = !program.answered && first_monitor_is_awaited()
+                   ? OCF_NOT_RUNNING
+                   : ocf_not_running(ocf);
         /* Processes that a crashed server leaves behind still belong to hotwarm-program. */
         return !program.answered && halt_find_unmanaged(ocf) ? OCF_ERR_GENERIC
                                                              : code;
