@@ -607,13 +607,12 @@ int step_assess(struct ocf *ocf)
     action.store.deadline_ms = ocf_now_ms() + OTHERS_MS;
     record_store_group.read(&action.store, &record);
     alarm(0); /* each simulation that this one may wait for has its own limit */
-    /* During a cleanup, Pacemaker does not know that the primary runs. It is asked again. */
+    /* During a cleanup, Pacemaker does not know that this instance runs. It is asked again. */
     if (simulation_ask(paths_run_dir(), ocf_instance(ocf), action.self,
                        strcmp(record.primary, action.self) != 0 ? record.primary
                                                                 : "",
                        &simulation) &&
-        (!record_is_primary(&record, action.self) || !simulation.complete ||
-         simulation.managed || simulation.maintained)) {
+        (!simulation.complete || simulation.managed || simulation.maintained)) {
         simulation.term =
             record_is_primary(&record, action.self) ? record.term : 0;
         say(&simulation, sizeof simulation);
