@@ -688,6 +688,8 @@ static void host_on_beat(void *context)
     timer_arm(&host->beat, GUARD_BEAT_MS);
     if (host_lacks_guard(host))
         qb_loop_stop(host->loop);
+    else if (host->relay != NULL)
+        relay_start(host->relay, host->loop);
 }
 
 /* From a hotwarm-program that has died. The agent's next monitor reports a port that is lost. */
@@ -752,8 +754,12 @@ int host_start(qb_loop_t *loop, const struct host_settings *settings,
         rc = take_over(host, settings->will);
     else
         turn(host, IDLE);
-    if (rc == 0)
-        rc = relay_start(host->relay, loop);
+    if (rc == 0) {
+        const int relayed = relay_start(host->relay, loop);
+
+        /* A running program is worth more than its log. Each beat tries again. */
+        rc = host->state == RUNNING ? 0 : relayed;
+    }
     if (rc == 0)
         rc = ready_open(loop, options, settings->notify_path, &host->ready);
     if (rc == 0)

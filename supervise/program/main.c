@@ -157,7 +157,9 @@ static int serve(struct supervisor *supervisor, int rc, bool *unguarded)
     } else {
         log_err("%s: %s", supervisor->options.resource, strerror(rc));
         launch_failed(&supervisor->launch, strerror(rc));
-        unlink(supervisor->socket_path);
+        /* A successor would inherit the socket. */
+        if (supervisor->will == NULL || supervisor->will->program == 0)
+            unlink(supervisor->socket_path);
     }
     *unguarded = rc == 0 && host_lacks_guard(supervisor->host);
     host_free(supervisor->host);

@@ -292,6 +292,8 @@ int relay_start(struct relay *relay, qb_loop_t *loop)
 {
     char path[32];
 
+    if (relay->process.fd >= 0)
+        return 0;
     relay->loop = loop;
     relay->parent = getpid();
     for (size_t i = 0; i < relay->streams && relay->ends[i][1] < 0; i++) {

@@ -35,7 +35,7 @@ struct relay;
  * errno. */
 int relay_make(const struct program_options *options, struct relay **relay);
 
-/* Starts its process. 0 or errno. */
+/* Starts its process, unless that runs. 0 or errno. */
 int relay_start(struct relay *relay, qb_loop_t *loop);
 
 /* Kills its process, and keeps the pipes for another relay_start. */
