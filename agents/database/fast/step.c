@@ -559,6 +559,23 @@ static bool would_hang(const struct step *step)
     return step->lease.guarded && pulse.unfit && pulse.fault != PULSE_LINK;
 }
 
+/* What must not wait for the turn. */
+static void give_urgent_order(struct step *step, const struct record *record)
+{
+    /* The stalled target of a move would go on competing for the lease. */
+    if (!record_is_primary(record, step->action.self) && would_hang(step))
+        step->order.order = FAILOVER_BARRED;
+    else if (!failover_is_order_urgent(&step->action.failover, record,
+                                       &step->lease))
+        return;
+    say(&step->order, sizeof step->order);
+    /* That removes the filter, so the record must not come to rely on it. */
+    if (step->order.order == FAILOVER_IDLE) {
+        step->lease.guarded = step->lease.backed = false;
+        step->facts &= ~(unsigned)STEP_GUARDED;
+    }
+}
+
 int step_run(struct ocf *ocf)
 {
     struct step step = {.facts = 0};
@@ -573,9 +590,8 @@ int step_run(struct ocf *ocf)
     turn_yield(true);
     const uint64_t asked_ms = ocf_now_ms();
 
-    if (find_order(&step, &record) &&
-        failover_is_order_urgent(&step.action.failover, &record, &step.lease))
-        say(&step.order, sizeof step.order);
+    if (find_order(&step, &record))
+        give_urgent_order(&step, &record);
     if (record.ending || record_is_primary(&record, step.action.self))
         turn_yield(false);
     if ((step.facts & STEP_CLOSED) != 0)
