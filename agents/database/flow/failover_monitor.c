@@ -601,9 +601,11 @@ static bool is_change_independent(struct failover *failover)
     if (failover_read_view(failover, &view) != 0 || !view.record.changing)
         return false;
     for (size_t i = 0; i < view.record.count; i++)
-        others += view.record.nodes[i].next &&
-                  strcmp(view.record.nodes[i].name, failover->self) != 0 &&
-                  health_replicates(&view.health[i], &view.record);
+        others +=
+            view.record.nodes[i].next &&
+            members_is_awaited(&failover->policy, view.record.nodes[i].name) &&
+            strcmp(view.record.nodes[i].name, failover->self) != 0 &&
+            health_replicates(&view.health[i], &view.record);
     return others >= view.record.next_acks;
 }
 
