@@ -228,6 +228,43 @@ static const char *cause_of(const struct reading *reading, size_t place,
     return cause;
 }
 
+/* How long before a failover's date its old primary had stopped serving, and had noticed that. */
+struct lead {
+    uint64_t stopped_ms, noticed_ms;
+};
+
+/* That date is late if the demotion was, or if the voters were away. */
+static struct lead find_lead(const struct reading *reading, size_t place,
+                             const struct event *failover)
+{
+    const uint64_t at_ms = failover->at_ms,
+                   end_ms = at_ms + event_get_number(failover, "gap_ms");
+    size_t first = place;
+    struct event event;
+
+    while (first > 0 && reading->marks[first].kind != EVENT_PROMOTED)
+        first--;
+    for (size_t i = first;
+         i < reading->count && reading->marks[i].at_ms <= end_ms + NOTICED_MS;
+         i++) {
+        if (reading->marks[i].kind != EVENT_CLOSED ||
+            reading->marks[i].at_ms + NOTICED_MS < at_ms)
+            continue;
+        event_at(reading, i, &event);
+        const uint64_t since_ms =
+            event.at_ms - event_get_number(&event, "blocked_ms");
+
+        if (has(&event, "blocked_ms") &&
+            strcmp(event_get(&event, "host"), event_get(failover, "old")) ==
+                0 &&
+            since_ms >= reading->marks[first].at_ms &&
+            since_ms + SKEW_MS < at_ms)
+            return (struct lead){at_ms - since_ms,
+                                 event.at_ms < at_ms ? at_ms - event.at_ms : 0};
+    }
+    return (struct lead){0, 0};
+}
+
 static void add_database_failover(const struct reading *reading, size_t place,
                                   const struct event *event)
 {
@@ -247,9 +284,10 @@ static void add_database_failover(const struct reading *reading, size_t place,
 
     if (restart && strcmp(cause, "planned") == 0)
         return;
-    if (outage)
+    const struct lead lead = find_lead(reading, place, event);
+    if (outage || lead.stopped_ms > 0)
         served_ms = 0;
-    json_t *failover = dated(event->at_ms + served_ms);
+    json_t *failover = dated(event->at_ms + served_ms - lead.stopped_ms);
     tree_number(failover, "seq", event_get_number(event, "seq"));
     tree_string(failover, "cause", cause);
     if (has(event, "stall"))
@@ -257,8 +295,11 @@ static void add_database_failover(const struct reading *reading, size_t place,
     tree_string(failover, "from", event_get(event, "old"));
     tree_string(failover, "to", event_get(event, "host"));
     for (size_t i = 0; i < sizeof phases / sizeof phases[0]; i++) {
-        uint64_t after_ms = event_get_number(event, phases[i].field);
+        uint64_t after_ms =
+            lead.stopped_ms + event_get_number(event, phases[i].field);
 
+        if (lead.noticed_ms > 0 && strcmp(phases[i].name, "detected") == 0)
+            after_ms = lead.stopped_ms - lead.noticed_ms;
         if (outage && strcmp(phases[i].name, "decided") == 0)
             add_phase(failover, &reached_ms, "restarted", "nodes", after_ms);
         else if (outage ? strcmp(phases[i].name, "promoted") == 0

@@ -56,7 +56,7 @@ struct resident {
     unsigned lapses;
     uint64_t day_ends_ms;
     pid_t step;
-    bool explained;
+    bool explained, admits;
 };
 
 static void close_source(struct resident *resident, enum source source)
@@ -155,6 +155,13 @@ static void explain_lapse(struct resident *resident)
         ocf_log(resident->ocf, LOG_WARNING, LAPSED, why);
 }
 
+static void note_admission(struct resident *resident, bool admits)
+{
+    if (resident->admits != admits)
+        incident_note_blocked(resident->ocf, admits ? 0 : ocf_now_ms());
+    resident->admits = admits;
+}
+
 static void perform(struct resident *resident, struct resident_effect effect,
                     const char *scope, struct resident_event *answer)
 {
@@ -177,6 +184,7 @@ static void perform(struct resident *resident, struct resident_effect effect,
         resident->filter_ms = ocf_now_ms() - began_ms;
         resident->refused = false;
         explain_transactions(resident);
+        note_admission(resident, true);
         break;
     case RESIDENT_END_RENEWAL:
         answer->kind = RESIDENT_ON_RENEWED;
@@ -190,6 +198,7 @@ static void perform(struct resident *resident, struct resident_effect effect,
         break;
     case RESIDENT_REMOVE_FILTER:
         guard_remove(guard);
+        note_admission(resident, true);
         break;
     case RESIDENT_TEST_FILTER:
         if (guard_arm(guard, 1))
@@ -230,6 +239,7 @@ static void perform(struct resident *resident, struct resident_effect effect,
         break;
     case RESIDENT_LOG_LAPSE:
         explain_lapse(resident);
+        note_admission(resident, false);
         break;
     case RESIDENT_EXIT:
         process_forget(resident->ocf, PROCESS_LEASE);

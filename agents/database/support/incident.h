@@ -22,6 +22,9 @@ void incident_note_serving(const struct ocf *ocf);
 /* This action's reason is why Pacemaker may end that. */
 void incident_keep_reason(const struct ocf *ocf);
 
+/* The filter has kept clients out since then (ocf_now_ms); 0: it no longer does. A closing has the duration as blocked_ms. */
+void incident_note_blocked(const struct ocf *ocf, uint64_t since_ms);
+
 /* The server has ended, or is about to be closed. Only the first call after incident_note_serving is an incident. */
 void incident_note_closing(const struct ocf *ocf, const char *why);
 

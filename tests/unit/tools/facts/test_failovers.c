@@ -136,6 +136,27 @@ static void a_database_counts_from_the_loss_of_its_node(void **state)
                "decided/pacemaker=500 promoted/hotwarm=500 ");
 }
 
+#define TAKEOVER                                                               \
+    "500 promoted host=a : x\n" DATABASE                                       \
+    "cause=silent lease=1 left_ms=0 gap_ms=1700 : x\n"
+
+static void a_database_counts_from_when_its_primary_stopped_serving(
+    void **state)
+{
+    (void)state;
+    has_phases(TAKEOVER "10500 closed blocked_ms=7500 host=a : x\n",
+               "detected/hotwarm=7000 promoted/hotwarm=1700 ");
+    has_phases("7000 closed blocked_ms=0 host=a : x\n" DATABASE
+               "cause=server-failed left_ms=0 demoted_ms=0 gap_ms=900 : x\n",
+               "detected/hotwarm=0 demoted/hotwarm=3000 promoted/hotwarm=900 ");
+    /* An earlier term, a lapse that has ended, another node, and an outdated note. */
+    has_phases(TAKEOVER "400 closed blocked_ms=0 host=a : x\n"
+                        "3000 closed host=a : x\n"
+                        "4000 closed blocked_ms=0 host=c : x\n"
+                        "10500 closed blocked_ms=10400 host=a : x\n",
+               "detected/hotwarm=0 promoted/hotwarm=1700 ");
+}
+
 #define MOVE                                                                   \
     DATABASE "cause=planned demoted_ms=50 asked_ms=200 gap_ms=300 : x\n"
 
@@ -174,6 +195,8 @@ int main(void)
         cmocka_unit_test(events_are_in_order_once_and_of_this_resource),
         cmocka_unit_test(the_usual_gap_is_a_median),
         cmocka_unit_test(a_database_counts_from_the_loss_of_its_node),
+        cmocka_unit_test(
+            a_database_counts_from_when_its_primary_stopped_serving),
         cmocka_unit_test(a_database_that_was_stopped_and_started_has_not_moved),
         cmocka_unit_test(stored_false_alarms_are_left_out),
     };
