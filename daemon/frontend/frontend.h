@@ -49,6 +49,8 @@ struct frontend {
                   size_t argc, struct buf *reply);
     /* As in struct session_facts. */
     void (*list_silent)(void *context, struct buf *text);
+    /* Appends lines to HOTWARM REPORT. */
+    void (*report_leases)(void *context, struct buf *lines);
     void *lease_context;
     /* The frontend's. */
     struct server *server;

@@ -10,6 +10,7 @@ enum {
     AGREES = 1,
     RELEASES = 2,
     LATELY_MS = 2000,
+    DENIED_MS = 1000,
     TIE_MS = 3 * LEASE_REPEAT_MS,
     OVERDUE_MS = 200 /* after the time that was asked for */
 };
@@ -336,6 +337,14 @@ bool lease_hear(struct lease *lease, uint32_t sender, const uint8_t *bytes,
                 (struct lease_voter){sender, id, now_ms, cursor_u64(&cursor)};
     }
     return true;
+}
+
+bool lease_is_denied(const struct lease *lease, const struct lease_name *row,
+                     uint64_t now_ms)
+{
+    return row->ms > 0 && now_ms < row->asked_ms + row->ms + DENIED_MS &&
+           (row->promised_to != lease->self ||
+            row->promised_until_ms + DENIED_MS <= now_ms);
 }
 
 uint64_t lease_settle(struct lease *lease, uint64_t now_ms)

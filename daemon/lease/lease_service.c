@@ -117,6 +117,28 @@ static void list_silent(void *context, struct buf *text)
     }
 }
 
+static void report_leases(void *context, struct buf *lines)
+{
+    const struct lease_service *service = context;
+    const uint64_t now_ms = monotonic_ms();
+    struct buf backed = {0}, denied = {0};
+
+    for (size_t i = 0; i < LEASE_NAMES; i++) {
+        const struct lease_name *row = &service->lease->names[i];
+
+        if (strpbrk(row->name, " \r\n") != NULL)
+            continue;
+        if (now_ms < row->promised_until_ms)
+            buf_printf(&backed, "%s ", row->name);
+        if (lease_is_denied(service->lease, row, now_ms))
+            buf_printf(&denied, "%s ", row->name);
+    }
+    buf_printf(lines, "leases_backed:%s\r\nleases_denied:%s\r\n",
+               buf_text(&backed), buf_text(&denied));
+    buf_free(&backed);
+    buf_free(&denied);
+}
+
 void lease_service_open(struct lease_service *service, struct lease *lease,
                         struct frontend *frontend, struct ring *ring)
 {
@@ -129,6 +151,7 @@ void lease_service_open(struct lease_service *service, struct lease *lease,
     service->timer = (struct clock_timer){.fire = settle, .context = service};
     frontend->lease = on_command;
     frontend->list_silent = list_silent;
+    frontend->report_leases = report_leases;
     frontend->lease_context = service;
     ring->lease = on_message;
     ring->lease_context = service;

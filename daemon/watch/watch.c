@@ -185,6 +185,8 @@ static void print_report(const struct watch *watch, struct buf *lines)
     add_line(lines, "views_total", watch->told[EVENT_LEADER]);
     add_line(lines, "failovers_total", watch->told[EVENT_FAILOVER]);
     add_line(lines, "interruptions_total", watch->told[EVENT_INTERRUPTION]);
+    if (watch->frontend->report_leases != NULL)
+        watch->frontend->report_leases(facts.lease_context, lines);
 }
 
 static bool print_hashes(const struct watch *watch, uint64_t seq, bool must,

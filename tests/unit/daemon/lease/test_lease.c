@@ -212,6 +212,26 @@ static void one_of_two_that_ask_at_once_is_granted(void **state)
     assert_int_equal(nodes[3].answer.wait_ms, MS);
 }
 
+static void a_lease_is_denied_while_restarted_voters_refuse_it(void **state)
+{
+    const struct lease *lease = &nodes[1].lease;
+
+    (void)state;
+    begin(3);
+    assert_true(take(1).granted);
+    restart(2);
+    restart(3);
+    assert_false(take(1).granted);
+    assert_false(lease_is_denied(lease, lease->names, now));
+    now += 1000;
+    assert_false(take(1).granted);
+    assert_true(lease_is_denied(lease, lease->names, now));
+    now += LEASE_MAX_MS;
+    assert_false(lease_is_denied(lease, lease->names, now));
+    assert_true(take(1).granted);
+    assert_false(lease_is_denied(lease, lease->names, now));
+}
+
 static void a_voter_is_silent_from_an_overdue_answer_to_any_message(
     void **state)
 {
@@ -378,6 +398,7 @@ static void cut_messages_promise_nothing(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_lease_is_denied_while_restarted_voters_refuse_it),
         cmocka_unit_test(a_successor_waits_for_the_promises),
         cmocka_unit_test(one_node_that_misses_the_holder_changes_nothing),
         cmocka_unit_test(one_of_two_that_ask_at_once_is_granted),
