@@ -205,6 +205,13 @@ static void of_site(const struct group *group)
         advice_set(group, ADVICE_SITE_DEPOSED, group->name);
 }
 
+static void of_lease(const struct group *group)
+{
+    if (rules_match(group->primary, MEMBER_LEASE_LAPSED))
+        advice_set(group, ADVICE_LEASE,
+                   cluster_parameter(group->resource, "replica_group"));
+}
+
 static void of_data(const struct group *group)
 {
     const json_t *strict = tree_find(group->tree, "members", "rule",
@@ -268,8 +275,8 @@ static void of_rest(const struct group *group)
 void advice_add(const struct group *group)
 {
     static void (*const checks[])(const struct group *group) = {
-        of_cluster, of_database, of_replica_group, of_stall, of_defect,
-        of_site,    of_data,     of_promotion,     of_rest};
+        of_cluster, of_database, of_replica_group, of_stall,     of_defect,
+        of_site,    of_lease,    of_data,          of_promotion, of_rest};
 
     if (tree_get_flag(group->tree, "serving"))
         return;

@@ -9,6 +9,7 @@
 #include "agents/database/support/last_error.h"
 #include "lib/result.h"
 #include "lib/tally.h"
+#include "tools/facts/ask.h"
 #include "tools/facts/defects.h"
 #include "tools/facts/diagnose.h"
 #include "tools/facts/fast.h"
@@ -492,6 +493,35 @@ static bool is_watched(const struct view *view)
     return false;
 }
 
+static bool lists_lease(const struct view *view, const json_t *report,
+                        const char *list)
+{
+    return lines_has_word(tree_get_text(report, list), view->name);
+}
+
+/* A primary that has no majority for its lease cannot store that either, so its replica is asked.
+ * A survey waits for replicas that hang, and is not needed while this node sees renewals. */
+static void judge_lease(const struct place *primary, const char *run_dir)
+{
+    const struct view *view = primary->view;
+    const char *holder =
+        cluster_parameter(view->group->resource, "replica_group");
+
+    if (view->group->indirect || !record_is_leased(&view->record))
+        return;
+    json_t *reports = json_array();
+    if (ask_own_report(run_dir, holder, reports) == 0 &&
+        !lists_lease(view, json_array_get(reports, 0), "leases_backed"))
+        ask_reports(run_dir, holder, reports);
+    if (lists_lease(view,
+                    ask_find(reports, tree_get_number(primary->member, "id")),
+                    "leases_denied")) {
+        tree_flag(view->group->tree, "serving", false);
+        diagnose_set(primary->member, MEMBER_LEASE_LAPSED, holder);
+    }
+    json_decref(reports);
+}
+
 static void judge_fast(const struct view *view)
 {
     const struct group *group = view->group;
@@ -699,6 +729,8 @@ void database_amend(struct group *group, const char *run_dir)
         judge_service(&primary);
     if (primary.member != NULL && tree_get_flag(group->tree, "serving"))
         judge_strict(&primary);
+    if (primary.member != NULL && tree_get_flag(group->tree, "serving"))
+        judge_lease(&primary, run_dir);
     if (primary.member != NULL && tree_get_flag(group->tree, "serving"))
         judge_redundancy(&primary);
     judge_fast(&view);

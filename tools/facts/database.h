@@ -26,7 +26,7 @@
  *   Where Pacemaker runs the resource, a member gets its rule (diagnose.h) here:
  *
  *      no-report, busy, foreign, copying, copy-fails, not-replicating, not-ready,
- *      writes-wait, nofailover, defect
+ *      writes-wait, lease-lapsed, nofailover, defect
  *
  *   Positions, lag and settings: reports.h. Hangs, stalled disks and lost links: stalls.h.
  *   Preconditions: defects.h. The agent decides whether a standby's defect makes it unready.
