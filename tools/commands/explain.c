@@ -9,6 +9,7 @@
 #include "tools/facts/defects.h"
 #include "tools/facts/diagnose.h"
 #include "tools/facts/failovers.h"
+#include "tools/facts/retained.h"
 #include "tools/facts/sites.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
@@ -183,6 +184,7 @@ static void print(const json_t *result)
             defects_print(member, lead);
         }
     }
+    retained_print(result);
     group_print_disk(result);
     text_notes(result);
     advice_print(result);

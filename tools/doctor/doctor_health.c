@@ -9,6 +9,7 @@
 #include "tools/facts/diagnose.h"
 #include "tools/facts/firewall.h"
 #include "tools/facts/lost_slots.h"
+#include "tools/facts/retained.h"
 #include "tools/facts/versions.h"
 
 enum {
@@ -196,6 +197,7 @@ void doctor_health(json_t *result, const struct group *group)
         if (tree_is(report, "role", "leader") && group->resource != NULL)
             check_leader(result, group, report);
     }
+    retained_add_findings(result, group->name, group->tree);
     lost_slots_add_finding(result, group->tree);
     versions_add_findings(result, group->tree);
 }

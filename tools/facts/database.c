@@ -325,6 +325,8 @@ static void set_stalled(const struct place *at)
     if (reason->code == HEALTH_UNREACHABLE)
         diagnose_set(at->member, MEMBER_CUT_OFF, why, reason->node,
                      FIREWALL_COMMAND(RULES_NUMBER(reason->port)));
+    else if (reason->code == HEALTH_LAGS)
+        diagnose_set(at->member, MEMBER_BEHIND, why);
     else if (reason->code == HEALTH_CANNOT_APPLY && *remedy(at, why) == '\0')
         diagnose_set(at->member, MEMBER_STALLED, why, at->view->name, at->node);
     else

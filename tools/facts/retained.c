@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "lib/buf.h"
+#include "tools/output/findings.h"
 #include "tools/output/text.h"
 
 void retained_take(json_t *tree, const char *value)
@@ -27,6 +28,16 @@ void retained_take(json_t *tree, const char *value)
         tree_number(absentee, "room_bytes", (uint64_t)bytes);
     if (ms >= 0)
         tree_number(absentee, "room_ms", (uint64_t)ms);
+}
+
+void retained_add_findings(json_t *result, const char *database,
+                           const json_t *tree)
+{
+    TREE_EACH (absentee, tree, "absentees") {
+        if (tree_get_flag(absentee, "needs_copy"))
+            findings_add(result, DOCTOR_NEEDS_COPY, database,
+                         tree_get_text(absentee, "name"), database);
+    }
 }
 
 static void add_size(struct buf *text, const char *before, uint64_t bytes)

@@ -18,4 +18,8 @@ void retained_take(json_t *tree, const char *value);
 
 void retained_print(const json_t *tree);
 
+/* For doctor: the members that will need a copy. */
+void retained_add_findings(json_t *result, const char *database,
+                           const json_t *tree);
+
 #endif

@@ -90,15 +90,16 @@ static void diagnose(const struct ocf *ocf, struct mysql_conn *conn,
                  "promotion. To end that now, type STOP %s there",
                  mysql_conn_number(conn, "SQL_Delay"),
                  mysql_dialect_of(conn)->standby);
-    else if (behind_s > (uint64_t)ocf_number(ocf, MYSQL_MAX_LAG))
+    else if (behind_s > (uint64_t)ocf_number(ocf, MYSQL_MAX_LAG)) {
+        status->trouble_code = HEALTH_LAGS;
         snprintf(text, size, "this standby is %" PRIu64 " seconds behind",
                  behind_s);
-    else if (behind_s > BLOCKED_S &&
-             mysql_conn_exec(
-                 conn,
-                 "SELECT state FROM information_schema.processlist WHERE %s",
-                 MYSQL_CLIENTS_BLOCKED_REPLAY) &&
-             *mysql_conn_text(conn, "state") != '\0')
+    } else if (behind_s > BLOCKED_S &&
+               mysql_conn_exec(
+                   conn,
+                   "SELECT state FROM information_schema.processlist WHERE %s",
+                   MYSQL_CLIENTS_BLOCKED_REPLAY) &&
+               *mysql_conn_text(conn, "state") != '\0')
         snprintf(text, size, "replay is %" PRIu64 " seconds behind: %s",
                  behind_s,
                  strstr(mysql_conn_text(conn, "state"), "Waiting for") != NULL

@@ -397,6 +397,7 @@ static void diagnose(const struct pgsql_session *session,
                  event[0] != '\0' ? event : "none");
     } else if (mb >= FAR_MB ||
                (mb >= SOME_MB && pgsql_conn_number(row, "age") >= LONG_S)) {
+        status->trouble_code = HEALTH_LAGS;
         snprintf(status->trouble, size, "replay is %" PRIu64 " MB behind %.80s",
                  mb, status->source);
     }

@@ -11,9 +11,9 @@ static const char *const states[] = {"unknown", "primary", "streaming",
                                      "stalled", "waiting", "copying",
                                      "foreign", "busy"};
 
-static const char *const codes[] = {"other",          "possible-loss",
-                                    "choose-data",    "unreachable",
-                                    "resynchronizes", "cannot-apply"};
+static const char *const codes[] = {
+    "other",          "possible-loss", "choose-data", "unreachable",
+    "resynchronizes", "cannot-apply",  "behind"};
 
 struct health_reason health_make_reason(enum health_code code, const char *node)
 {

@@ -59,7 +59,8 @@ enum health_code {
     HEALTH_CHOOSE_DATA,    /* somebody has to adopt a node, such as `node` */
     HEALTH_UNREACHABLE,    /* no connection to `port` of `node` */
     HEALTH_RESYNCHRONIZES, /* the server takes a whole copy by itself */
-    HEALTH_CANNOT_APPLY    /* it receives writes, and fails to apply them */
+    HEALTH_CANNOT_APPLY,   /* it receives writes, and fails to apply them */
+    HEALTH_LAGS            /* it applies writes, but is far behind */
 };
 
 struct health_reason {
