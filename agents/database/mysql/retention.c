@@ -114,6 +114,14 @@ static void measure(const struct mysql_session *session,
     argv_free(&files);
 }
 
+/* The server does not record why it has removed a file. */
+static const char *name_limit(struct mysql_conn *conn)
+{
+    return mysql_log_files_read_limits(conn).bytes > 0
+               ? "by the binary logs' size limit, expiry or PURGE"
+               : "by binary log expiry or PURGE";
+}
+
 void mysql_retention_measure(void *context, struct retention *retention)
 {
     const struct mysql_session *session = context;
@@ -126,5 +134,7 @@ void mysql_retention_measure(void *context, struct retention *retention)
     for (size_t i = 0; i < retention->count; i++) {
         if (retention->members[i].presence == RETENTION_AWAY)
             measure(session, retention->own, &retention->members[i]);
+        if (retention->members[i].kept == RETENTION_GONE)
+            retention->limit = name_limit(session->conn);
     }
 }

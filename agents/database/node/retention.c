@@ -218,10 +218,9 @@ static void report_member(const struct survey *survey,
             is_unmonitored(survey, member->name))
             return;
         incident_note(survey->action->ocf, EVENT_GIVEN_UP,
-                      "%s is given up: the log that it needs has been removed, "
-                      "so it will need a "
-                      "full copy",
-                      member->name);
+                      "%s is given up: the log that it needs has been removed "
+                      "(%s), so it will need a full copy",
+                      member->name, survey->retention.limit);
         member->given_up = true;
     }
     buf_printf(details, "retained %" PRId64 " %" PRId64 " %" PRId64 " %s\n",

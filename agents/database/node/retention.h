@@ -47,6 +47,8 @@ struct retention {
     bool promoted;
     bool known; /* false: the members could not be read */
     const struct position *own;
+    const char *
+        limit; /* set by the driver with RETENTION_GONE: what removes the log */
     size_t count;
     struct retention_member members[RECORD_NODES + 1];
 };

@@ -28,7 +28,7 @@
  *   writes were acknowledged.
  *
  * INVARIANTS (tests/ocf/run-pgsql-rejoin)
- *   The old data are unchanged until the job is complete.
+ *   The old data are unchanged until the job is complete. Only old WAL may go, if the copy lacks room.
  *   The node's configuration, certificates and logs stay.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_PGSQL_COPY_H

@@ -23,7 +23,7 @@ enum {
 /* Sizes are in MB. */
 struct limits {
     int64_t now, configured, least, most;
-    bool fixed, overridden;
+    bool fixed, capped, overridden;
     bool unread; /* the files have a syntax error */
     struct pgsql_full_disk_wal wal;
 };
@@ -83,6 +83,7 @@ static bool read_limits(const struct pgsql_session *session,
     const int64_t spare = space - read_mb(conn, "cycle") -
                           MIN(wal->disk_bytes / MB / 10, RESERVE_MB);
 
+    limits->capped = cap >= 0 && cap <= limits->now;
     limits->configured =
         *pgsql_conn_text(conn, column) != '\0' ? theirs : DEFAULT_MB;
     limits->least =
@@ -95,6 +96,17 @@ static bool read_limits(const struct pgsql_session *session,
     if (limits->fixed)
         limits->configured = limits->least = limits->most = limits->now;
     return true;
+}
+
+static const char *name_limit(const struct limits *limits)
+{
+    if (limits->fixed)
+        return "limit: wal_keep_size on the server's command line";
+    if (limits->capped)
+        return "limit: max_slot_wal_keep_size";
+    return limits->now == limits->configured && limits->now < limits->most
+               ? "limit: wal_keep_size, which was not raised at that time"
+               : "limit: the space on the disk of pg_wal";
 }
 
 /* --- the members --- */
@@ -187,6 +199,7 @@ void pgsql_retention_tend(void *context, struct retention *retention)
         budget_within_ms(session->database, BUDGET_WAIT, WAIT_MS));
     if (!read_limits(session, &limits))
         return;
+    retention->limit = name_limit(&limits);
     for (size_t i = 0; i < retention->count; i++)
         retention->members[i].kept =
             measure(retention->own, &retention->members[i], limits.wal.oldest);

@@ -16,14 +16,15 @@ static const struct setting {
 } timeout = {"wal_receiver_timeout", "10s", "10000000us"},
   zeros = {"wal_init_zero", "off", "of"};
 
-/* Before version 17, ALTER SYSTEM accepts only a name that the session knows. */
+/* Before version 17, ALTER SYSTEM accepts only a name that the session knows. A value in the session
+ * would hide the file's from the rest of this action. */
 static bool alter(struct pgsql_conn *conn, const char *prefix, const char *name,
                   const char *value)
 {
     char quoted[2 * VALUE_BYTES + 4];
 
     return (*prefix == '\0' ||
-            pgsql_conn_query(conn, "SET %s%s = ''", prefix, name)) &&
+            pgsql_conn_query(conn, "SET %s%s TO DEFAULT", prefix, name)) &&
            pgsql_conn_query(conn, "ALTER SYSTEM SET %s%s = %s", prefix, name,
                             value != NULL ? pgsql_conn_quote(value, quoted)
                                           : "DEFAULT");
