@@ -104,7 +104,9 @@ static const char *name_limit(const struct limits *limits)
         return "limit: wal_keep_size on the server's command line";
     if (limits->capped)
         return "limit: max_slot_wal_keep_size";
-    return limits->now == limits->configured && limits->now < limits->most
+    return limits->now < limits->most / 2 ||
+                   (limits->now == limits->configured &&
+                    limits->now < limits->most)
                ? "limit: wal_keep_size, which was not raised at that time"
                : "limit: the space on the disk of pg_wal";
 }
