@@ -5,6 +5,7 @@
 #include "agents/database/rules/health.h"
 #include "agents/database/rules/precondition.h"
 #include "lib/tally.h"
+#include "tools/facts/lines.h"
 #include "tools/facts/reports.h"
 
 struct search {
@@ -18,6 +19,17 @@ static bool is_lost(const struct group *holder, const char *node)
     const json_t *replica = tree_find(holder->tree, "members", "node", node);
 
     return replica != NULL && group_report(holder, replica) == NULL;
+}
+
+static bool is_denied(const struct group *holder, const char *node,
+                      const char *lease)
+{
+    const json_t *replica = tree_find(holder->tree, "members", "node", node);
+
+    return replica != NULL &&
+           lines_has_word(
+               tree_get_text(group_report(holder, replica), "leases_denied"),
+               lease);
 }
 
 static void add_states(const struct search *search, const struct group *group,
@@ -40,6 +52,8 @@ static void add_states(const struct search *search, const struct group *group,
         struct health_defects defects = precondition_summarize(
             reports_text(reply, member_at, REPORTS_HEALTH));
         well = well && !health.impaired && !defects.unserving;
+        if (serves && record_is_leased(record))
+            well = well && !is_denied(search->holder, node, group->name);
         tree_flag(member, "serves", well && serves);
         tree_flag(member, "sound", well && health_replicates(&health, record));
     }
