@@ -90,6 +90,7 @@ static const char senders[] =
     "pg_stat_get_wal_senders() HAVING count(*) + 3 > "
     "current_setting('max_wal_senders')::int";
 
+/* The administrator's wal_keep_size counts, not a raised one (retention.h). */
 static const char slots[] =
     "SELECT format('the replication slot %s keeps %s of WAL', slot_name, "
     "pg_size_pretty(bytes)) AS fault FROM pg_get_replication_slots(), "
@@ -97,7 +98,12 @@ static const char slots[] =
     "pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END, restart_lsn) "
     "bytes WHERE " PGSQL_SLOT_OF_USER " AND wal_status <> 'lost' AND bytes > "
     "pg_size_bytes(current_setting('max_wal_size')) + "
-    "pg_size_bytes(current_setting('wal_keep_size')) ORDER BY bytes DESC";
+    "pg_size_bytes(coalesce((SELECT regexp_replace(setting, '([0-9]) *$', "
+    "E'\\\\1MB') FROM pg_show_all_file_settings() WHERE "
+    "current_setting('hotwarm.saved_wal_keep_size', true) <> '' AND "
+    "lower(name) IN ('wal_keep_size', 'hotwarm.saved_wal_keep_size') AND "
+    "setting ~ '^[0-9]{1,6} *([kMGT]B)?$' ORDER BY seqno DESC LIMIT 1), "
+    "current_setting('wal_keep_size'))) ORDER BY bytes DESC";
 
 static const char durability[] =
     "SELECT 'fsync is off, so a power cut can corrupt the data' AS fault WHERE "
