@@ -104,11 +104,12 @@ static const char *name_limit(const struct limits *limits)
         return "limit: wal_keep_size on the server's command line";
     if (limits->capped)
         return "limit: max_slot_wal_keep_size";
-    return limits->now < limits->most / 2 ||
-                   (limits->now == limits->configured &&
-                    limits->now < limits->most)
+    if (limits->now >= limits->most)
+        return "limit: the space on the disk of pg_wal";
+    return limits->now == limits->configured
                ? "limit: wal_keep_size, which was not raised at that time"
-               : "limit: the space on the disk of pg_wal";
+               : "limit: the earlier space on the disk of pg_wal, or a burst "
+                 "between two monitors";
 }
 
 /* --- the members --- */
