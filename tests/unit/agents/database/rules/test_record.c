@@ -143,6 +143,12 @@ static void appendix(void **state)
     assert_true(record.unlogged);
     record_print(&record, text);
     assert_string_equal(text, given);
+    snprintf(given, sizeof given, "%s\nunbroken %s 99\n", head,
+             record.nodes[0].name);
+    assert_int_equal(record_parse(given, &record), 0);
+    assert_int_equal(record.nodes[0].unbroken, 99);
+    record_print(&record, text);
+    assert_string_equal(text, given);
     snprintf(given, sizeof given, "%s\nof a later version\n", head);
     assert_int_equal(record_parse(given, &record), 0);
     record_print(&record, text);
