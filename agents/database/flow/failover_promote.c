@@ -297,7 +297,7 @@ enum failover_result failover_promote(struct failover *failover)
     }
     failover->mode.chosen = true;
     failover_explain(failover,
-                     "Pacemaker promotes it anew, as its term has ended");
+                     "its term has ended, and Pacemaker promotes it again");
     result = failover_demote(failover, true);
     return result == FAILOVER_DONE ? failover_promote_reported(failover)
                                    : result;

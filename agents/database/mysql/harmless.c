@@ -329,7 +329,7 @@ static bool list_remaining(struct mysql_conn *conn,
     return true;
 }
 
-/* Received ones would come again from the relay log. Without a source, the node joins anew. */
+/* Received ones would come again from the relay log. Without a source, the node joins again. */
 static bool forget_source(const struct mysql_session *session)
 {
     return mysql_source_stop(session->ocf, session->conn, "") &&
