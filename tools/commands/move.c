@@ -9,6 +9,7 @@
 #include "agents/database/flow/record_store.h"
 #include "lib/buf.h"
 #include "lib/ocf.h"
+#include "tools/commands/move_check.h"
 #include "tools/facts/database.h"
 #include "tools/facts/group.h"
 #include "tools/facts/idle.h"
@@ -210,6 +211,36 @@ static int settle(const json_t *resource, const char *node, uint64_t timeout_s,
     return is_there(resource, node, bans) ? COMMAND_GOOD : COMMAND_FAILED;
 }
 
+/* Pacemaker then probes the instances, and must know their roles again before it plans the move.
+ * False: the error was printed. */
+static bool clear_failures(const json_t *resource, uint64_t timeout_s)
+{
+    json_t *cluster = cluster_read();
+    bool cleared = true;
+
+    TREE_EACH (other, cluster, "resources") {
+        const char *name = tree_get_text(other, "name");
+        const char *const argv[] = {"crm_resource", "--cleanup", "--resource",
+                                    name, NULL};
+
+        if (!move_check_has_recovered(cluster, other) ||
+            (!tree_is(resource, "name", name) &&
+             !move_check_moves_with(cluster, other, resource)))
+            continue;
+        cleared = run_tool(argv, timeout_s * 1000, NULL) == 0 &&
+                  idle_await(timeout_s * 1000, move_is_interrupted);
+        if (!cleared) {
+            command_error("clearing the old failures of %s was not completed, "
+                          "so nothing is moved; "
+                          "type: pcs resource cleanup %s",
+                          name, name);
+            break;
+        }
+    }
+    json_decref(cluster);
+    return cleared;
+}
+
 /* Sets *code as settle does under the constraint, and removes that. False: the constraint could
  * not be made or removed, and the error was printed. */
 static bool settle_constrained(const struct call *call, const json_t *resource,
@@ -220,6 +251,8 @@ static bool settle_constrained(const struct call *call, const json_t *resource,
 
     snprintf(id, sizeof id, MOVE_CONSTRAINT "%s",
              tree_get_text(resource, "name"));
+    if (!clear_failures(resource, timeout_s))
+        return false;
     block_signals();
     remove_earlier(id);
     hold(call, resource, node);

@@ -5,6 +5,8 @@
  *   its constraints, so the agents drain as in any planned move. The constraint is removed
  *   when Pacemaker is done, when the time is over, and at SIGINT, SIGTERM and SIGHUP.
  *
+ *   Failures from which the resource or its followers have recovered are cleared first (move_check.h).
+ *
  *   If this process dies or is suspended, the constraint ends within 30 s. That of a database is
  *   removed by its agents (agents/database/node/moves.h); for older ones, it also has a late expiry date.
  *   A ban, and that of any other resource, has an early date, which this process renews.

@@ -16,25 +16,54 @@ const json_t *move_check_root(const json_t *cluster, const json_t *resource)
     return resource;
 }
 
+bool move_check_moves_with(const json_t *cluster, const json_t *other,
+                           const json_t *resource)
+{
+    return !cluster_is_disabled(other) &&
+           tree_is(move_check_root(cluster, other), "top",
+                   tree_get_text(resource, "top"));
+}
+
+static bool has_old_failure(const json_t *resource)
+{
+    return tree_size(resource, "fail_counts") > 0 &&
+           cluster_promoted_max(resource) > 0;
+}
+
+bool move_check_has_recovered(const json_t *cluster, const json_t *resource)
+{
+    TREE_EACH (count, resource, "fail_counts") {
+        if (tree_get_flag(count, "given_up") ||
+            strcmp(
+                cluster_role(cluster, resource, tree_get_text(count, "node")),
+                "Failed") == 0)
+            return false;
+    }
+    return has_old_failure(resource);
+}
+
 static void check_resource(const struct group *group, json_t *result,
                            const char *node)
 {
     const json_t *member = tree_find(group->tree, "members", "node", node);
     const char *name = tree_get_text(group->resource, "name");
+    const bool recovered =
+        move_check_has_recovered(group->cluster, group->resource);
     uint64_t used, most;
 
     if (tree_has(member, "rule"))
         findings_add_diagnosis(result, SEVERITY_ERROR, name, member);
     else if (!cluster_is_managed_on(group->cluster, group->resource, node))
         findings_add(result, SWITCHOVER_UNMANAGED, name);
-    else if (tree_size(group->resource, "fail_counts") > 0 &&
-             cluster_promoted_max(group->resource) > 0)
+    else if (has_old_failure(group->resource) && !recovered)
         findings_add(result, SWITCHOVER_OLD_FAILURE, name, name);
     /* Each other node needs a connection, and so does a writer. */
     else if (reports_connections(group, member, &used, &most) &&
              used + tree_size(group->tree, "members") > most)
         findings_add(result, SWITCHOVER_NO_CONNECTIONS, name, node,
                      RULES_NUMBER(used), RULES_NUMBER(most));
+    else if (recovered)
+        findings_add(result, SWITCHOVER_RECOVERED, name);
 }
 
 /* Would it go back once the move's constraint is gone? */
@@ -82,9 +111,8 @@ void move_check(const struct group *group, const struct call *call,
     check_resource(group, result, node);
     check_return(group, result, node);
     TREE_EACH (other, group->cluster, "resources") {
-        if (other == group->resource || cluster_is_disabled(other) ||
-            !tree_is(move_check_root(group->cluster, other), "top",
-                     tree_get_text(group->resource, "top")))
+        if (other == group->resource ||
+            !move_check_moves_with(group->cluster, other, group->resource))
             continue;
         tree_string(tree_list(result, "followers"), NULL,
                     tree_get_text(other, "name"));

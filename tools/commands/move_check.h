@@ -7,6 +7,14 @@
 /* The resource that decides where this one is. */
 const json_t *move_check_root(const json_t *cluster, const json_t *resource);
 
+/* Whether `other` is enabled, and has `resource` as that root. */
+bool move_check_moves_with(const json_t *cluster, const json_t *other,
+                           const json_t *resource);
+
+/* Whether it has failures that could delay a demotion, and a move may clear them: no instance has
+ * failed now, and none is kept stopped by them. */
+bool move_check_has_recovered(const json_t *cluster, const json_t *resource);
+
 /* Adds the findings about a move to `node`, and the list "followers": what moves with it. */
 void move_check(const struct group *group, const struct call *call,
                 json_t *result, const char *node);
