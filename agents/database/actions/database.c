@@ -174,6 +174,9 @@ static int run_notify(struct ocf *ocf)
 
     if (handback_intercepts(ocf))
         return handback_stand_by(ocf);
+    /* It has no work. A step may be waiting for the standby, whose start waits for this. */
+    if (lifecycle_is_notice(NULL, "start"))
+        return OCF_SUCCESS;
     demotion_find_successor(node);
     promotes_another = lifecycle_is_notice("pre", "promote") && self != NULL &&
                        *node != '\0' && strcmp(node, self) != 0;

@@ -40,7 +40,8 @@ enum {
     CHANGE_MS = 10000,
     /* How long an action waits for replication that it has started. */
     CONNECT_MS = 1000,
-    PAUSE_MS = 50
+    PAUSE_MS = 50,
+    CONNECT_PAUSES = 3 /* until it asks whether the primary runs at all */
 };
 
 /* --- exit codes --- */
@@ -127,18 +128,30 @@ static int monitor_exit_code(const struct action *action,
 
 /* --- the two roles --- */
 
+static bool is_primary_down(struct action *action)
+{
+    const struct failover *failover = &action->failover;
+
+    return !failover->is_online(action, failover->out.primary) ||
+           failover->try_port(action, failover->out.primary) ==
+               FAILOVER_PORT_CLOSED;
+}
+
 /* Replication that was started just now usually runs a moment later. Else the node would
- * count as stalled until its next monitor. */
+ * count as stalled until its next monitor. Without a primary, the promotion waits for this action. */
 static enum failover_result monitor_standby(struct action *action)
 {
     struct failover *failover = &action->failover;
     enum failover_result result = failover_monitor_standby(failover);
     enum failover_reads reads = failover->out.reads;
     uint64_t until = ocf_now_ms() + CONNECT_MS;
+    unsigned pauses = 0;
 
     while (failover->out.followed && failover->out.state == HEALTH_STALLED &&
            (result == FAILOVER_DONE || result == FAILOVER_WAITS) &&
            ocf_now_ms() < until) {
+        if (pauses++ == CONNECT_PAUSES && is_primary_down(action))
+            break;
         poll(NULL, 0, PAUSE_MS);
         result = failover_monitor_standby(failover);
     }
