@@ -36,7 +36,9 @@ EXTRA_DIST += \
 	COPYING \
 	LICENSE \
 	autogen.sh \
+	CONTRIBUTING.md \
 	HACKING.md \
+	NEWS.md \
 	README.md \
 	SECURITY.md
 

@@ -213,7 +213,7 @@ exit 0
 
 %files doc
 %license COPYING LICENSE
-%doc README.md SECURITY.md docs
+%doc CONTRIBUTING.md HACKING.md NEWS.md README.md SECURITY.md docs
 
 %changelog
 @CHANGELOG@
