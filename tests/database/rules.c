@@ -303,8 +303,10 @@ static const char *cascade(void)
     server->refuses = false;
     for (int i = 0; i < LONG / 8; i++) {
         cluster_steps(1);
-        diverged =
-            diverged || record_get(&cluster.record, server->name)->diverged;
+        const struct record_node *own =
+            record_get(&cluster.record, server->name);
+
+        diverged |= own->diverged && !record_is_in_doubt(&cluster.record, own);
     }
     cluster_end_faults();
     return diverged

@@ -239,6 +239,23 @@ static int note_unlogged(struct failover *failover, struct record *record,
     return 0;
 }
 
+/* The server is asked again, because its status is older than the record. Returns as a store does. */
+static int end_doubts(struct failover *failover, struct record *record)
+{
+    struct record next = *record;
+    struct driver_status status;
+    int rc;
+
+    if (!decision_has_doubts(record) ||
+        failover_monitor_server(failover, &status) != 0 || !status.writable)
+        return 0;
+    decision_end_doubts(&next, &status.position);
+    rc = failover_write_record(failover, STATE_ON_MEMBERS, record, &next);
+    if (rc == 0)
+        *record = next;
+    return rc;
+}
+
 /* For the record's primary, which is writable. */
 static enum failover_result keep_serving(struct failover *failover,
                                          struct record *record,
@@ -249,8 +266,10 @@ static enum failover_result keep_serving(struct failover *failover,
     if (!failover_site_admits(failover, record))
         return failover_site_lead(failover);
     failover->out.state = HEALTH_PRIMARY;
-    const int rc = note_unlogged(failover, record, status);
+    int rc = note_unlogged(failover, record, status);
 
+    if (rc == 0)
+        rc = end_doubts(failover, record);
     if (rc != 0)
         return failover_write_result(rc);
     result = update_members(failover, record, status);

@@ -19,39 +19,6 @@ static bool has_diverged(const struct record *record, uint64_t term,
            !position_has(&record->base, position);
 }
 
-/* Whether only authors that are newer than the base's newest have added to it. Any other write was made
- * on a standby. */
-static bool continues_base(const struct position *base,
-                           const struct position *position)
-{
-    const struct position_part *newest = &base->parts[0];
-    uint64_t writes = position_length(base);
-
-    if (!position_has(position, base))
-        return false;
-    if (!position_has_lasting_authors(position))
-        return position_last(position, newest->author) == newest->last;
-    for (size_t i = 0; i < position->count; i++) {
-        const struct position_part *part = &position->parts[i];
-
-        if (strcmp(part->author, newest->author) == 0)
-            return writes == position_length(position);
-        writes += part->last - position_last(base, part->author);
-    }
-    return false;
-}
-
-/* A standby that was left behind goes on replicating from the old primary. When that follows the new one, the
- * standby gets this term's writes without having joined. */
-static bool has_node_diverged(const struct record *record,
-                              const struct record_node *node,
-                              const struct position *position)
-{
-    return has_diverged(record, node->term, position) &&
-           !(node->unbroken == record->term &&
-             continues_base(&record->base, position));
-}
-
 /* The donor may have been replaced as primary since the copy began, and the copy may have begun
  * again. If it has a write of this term, it comes from this term's primary. */
 static bool has_copy_diverged(const struct record *record,
@@ -104,8 +71,8 @@ static void compare_with_last(const struct record *record,
                             (node->unconfirmed || (node->member && less));
         node->diverged =
             data->copied ? has_copy_diverged(record, node, &data->position)
-                         : node->diverged ||
-                               has_node_diverged(record, node, &data->position);
+                         : node->diverged || has_diverged(record, node->term,
+                                                          &data->position);
         node->truncated = data->truncated || data->unverified;
         less = less && data->empty && strcmp(node->name, record->primary) == 0;
     }
@@ -132,6 +99,9 @@ void decision_report(struct record *record, const char *self,
     else
         compare_with_last(record, node, data);
     node->diverged = node->diverged || provenance == PROVENANCE_STRAY;
+    if (!node->diverged || provenance != PROVENANCE_HISTORY || data->empty ||
+        data->copied || node->copies > 0)
+        node->unbroken = 0;
     node->unverified = data->unverified;
     node->unsaved = data->unsaved;
     node->empty = data->empty;
@@ -201,6 +171,27 @@ bool decision_note(struct record *record, const struct position *position)
     return true;
 }
 
+bool decision_has_doubts(const struct record *record)
+{
+    for (size_t i = 0; i < record->count; i++) {
+        if (record_is_in_doubt(record, &record->nodes[i]))
+            return true;
+    }
+    return false;
+}
+
+void decision_end_doubts(struct record *record, const struct position *position)
+{
+    for (size_t i = 0; i < record->count; i++) {
+        struct record_node *node = &record->nodes[i];
+
+        if (record_is_in_doubt(record, node)) {
+            node->diverged = !position_has(position, &node->position);
+            node->unbroken = 0;
+        }
+    }
+}
+
 void decision_rebase(struct record *record, const struct position *position)
 {
     record->unlogged = record->complete = false;
@@ -234,15 +225,6 @@ static bool has_all_copied(const struct record *record,
            position_has(&record->base, all);
 }
 
-/* Whether the primary's first write, if it makes that as a standby, would look like one of its successor. */
-static bool may_pass_for_successor(const struct record *record,
-                                   const struct position *last)
-{
-    return position_has_lasting_authors(last) &&
-           last->parts[0].last <=
-               position_last(&record->base, last->parts[0].author);
-}
-
 /* Whether `own` has every write that a standby which has not reported can have got so far. */
 static bool stays_unbroken(const struct record *record,
                            const struct record_node *node,
@@ -252,8 +234,7 @@ static bool stays_unbroken(const struct record *record,
 
     return !node->final &&
            (node->term == record->term || node->unbroken == record->term) &&
-           all != NULL && position_has(&own->position, all) &&
-           !may_pass_for_successor(record, all);
+           all != NULL && position_has(&own->position, all);
 }
 
 /* The members of the new term are the nodes whose final positions the new primary can
@@ -267,6 +248,7 @@ static void begin_term(const struct record *record, const char *self,
     unsigned members = 0;
 
     *next = *record;
+    decision_end_doubts(next, &own->position);
     next->term++;
     snprintf(next->primary, sizeof next->primary, "%s", self);
     next->base = own->position;
@@ -706,9 +688,18 @@ void decision_join(const struct record *record, const char *self,
     }
     if (node->foreign)
         return;
-    if (node->copies > 0 || node->diverged ||
-        has_node_diverged(record, node, position) ||
-        to_relay == POSITION_DIVERGED ||
+    const bool diverged =
+        node->diverged || has_diverged(record, node->term, position);
+
+    if (diverged && node->unbroken == record->term && node->copies == 0 &&
+        !site_is_standby(record)) {
+        snprintf(
+            decision->why, sizeof decision->why,
+            "waiting until %s confirms that it has all of this node's writes",
+            record->primary);
+        return;
+    }
+    if (node->copies > 0 || diverged || to_relay == POSITION_DIVERGED ||
         !position_has_imports(position, &record->base) ||
         (node->empty && !record->complete)) {
         decision->verdict = VERDICT_REBUILD;
@@ -732,6 +723,7 @@ void decision_join(const struct record *record, const char *self,
     node->had.count = 0;
     stop_copying(node);
     node->term = record->term;
+    node->unbroken = 0;
     node->position = *position;
     /* The change in progress may have been about to exclude this node. */
     members_cancel(&decision->next);

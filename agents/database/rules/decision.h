@@ -102,6 +102,12 @@ bool decision_is_surprised(const struct record *record, const char *self,
  * or that a copy from an earlier term belongs to this one. True if *record has changed. */
 bool decision_note(struct record *record, const struct position *position);
 
+/* For the primary: each node of record_is_in_doubt stays diverged only if `position` lacks one of its
+ * writes. `position` must have been read after the record. */
+bool decision_has_doubts(const struct record *record);
+void decision_end_doubts(struct record *record,
+                         const struct position *position);
+
 /* For the primary of an `unlogged` record, whose log is whole from `position` on: the history begins
  * there, and all other nodes need a copy. */
 void decision_rebase(struct record *record, const struct position *position);

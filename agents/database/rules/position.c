@@ -109,13 +109,6 @@ bool position_is_whole(const struct position *position)
     return summary_of(position) != NULL;
 }
 
-bool position_has_lasting_authors(const struct position *position)
-{
-    const struct position_part *summary = summary_of(position);
-
-    return summary != NULL && !is_kind(summary, POSITION_STRICT);
-}
-
 const struct position_part *position_import(const struct position *position)
 {
     for (size_t i = 0; i < position->count; i++) {

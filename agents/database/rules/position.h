@@ -89,9 +89,6 @@ bool position_has(const struct position *position,
 /* Whether it has a summary. */
 bool position_is_whole(const struct position *position);
 
-/* Whether its summary is "*" or "~". Such a server writes under one author, as a primary and as a standby. */
-bool position_has_lasting_authors(const struct position *position);
-
 /* How long its history is: the summary's writes, or else the newest author's number. */
 uint64_t position_length(const struct position *position);
 

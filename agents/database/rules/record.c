@@ -68,6 +68,14 @@ bool record_is_applying(const struct record_node *node)
     return node != NULL && !node->final && node->received.count > 0;
 }
 
+bool record_is_in_doubt(const struct record *record,
+                        const struct record_node *node)
+{
+    return node->diverged && !node->foreign && !node->empty &&
+           node->copies == 0 && node->unbroken > 0 &&
+           node->unbroken == record->term;
+}
+
 bool record_is_left_behind(const struct record *record,
                            const struct record_node *node)
 {
@@ -382,7 +390,8 @@ static void print_appendix(const struct record *record, struct buf *text)
         const struct record_node *node = &record->nodes[i];
         bool received =
             record->ending && node->member && node->received.count > 0;
-        bool unbroken = node->unbroken > node->term;
+        bool unbroken =
+            node->unbroken > node->term || record_is_in_doubt(record, node);
 
         if (text->len == from && (node->foreign || node->unverified ||
                                   node->unsaved || received || unbroken))

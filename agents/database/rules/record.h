@@ -33,8 +33,8 @@
  *                                  is promoted. Once the log is whole again, all others get a copy
  *      received node3 4:1102       node3 acknowledges nothing more, and is still applying its
  *                                  backlog up to this position
- *      unbroken node3 6            node3 has not reported since an earlier term, and no promotion up to
- *                                  that of term 6 has dropped a write. So it has not diverged
+ *      unbroken node3 6            node3 has not joined since an earlier term, and no promotion up to
+ *                                  that of term 6 has dropped a write. See record_is_in_doubt
  *
  *   With a second site (site.h) it has format 2, which older agents refuse, and more lines:
  *
@@ -90,7 +90,7 @@ enum {
 struct record_node {
     char name[RECORD_NAME_BYTES];
     uint64_t term;     /* in which it last reported or joined */
-    uint64_t unbroken; /* as above; it counts only if it is later than `term` */
+    uint64_t unbroken; /* as above */
     bool member, next, final, truncated, unconfirmed, empty, diverged;
     bool foreign, unverified, unsaved, contests;
     struct position position;
@@ -177,6 +177,11 @@ bool record_awaits_lease(const struct record *record);
 
 /* The node that has taken over ahead of Pacemaker, or is about to; else "". */
 const char *record_successor(const struct record *record);
+
+/* A standby that has missed a move may have got this term's writes through the old primary, or writes that
+ * somebody has made there by hand. It counts as diverged, but takes no copy until a primary has compared. */
+bool record_is_in_doubt(const struct record *record,
+                        const struct record_node *node);
 
 /* What the primary is known to have had: its last note (decision_note), or else the base. */
 const struct position *record_noted(const struct record *record);

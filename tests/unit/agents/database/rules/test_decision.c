@@ -48,18 +48,38 @@ static void best_is_fetched(void **state)
     assert_false(record_get(&decision.next, "a")->member);
 }
 
-/* b is promoted, and c then reports that position. */
-static bool diverges_after_promotion(const char *position)
+static void store(const struct record *next)
 {
     static char text[RECORD_TEXT_BYTES];
+
+    record_print(next, text);
+    assert_int_equal(record_parse(text, &record), 0);
+}
+
+static void report_at(const char *node, const char *position)
+{
     struct provenance_data data = {.copied = false};
 
-    assert_int_equal(promote("b"), VERDICT_GO);
-    record_print(&decision.next, text);
-    assert_int_equal(record_parse(text, &record), 0);
     assert_true(position_parse(position, &data.position));
-    decision_report(&record, "c", &data);
-    return record_get(&record, "c")->diverged;
+    decision_report(&record, node, &data);
+    store(&record);
+}
+
+static enum verdict c_joins(void)
+{
+    decision_join(&record, "c", &record_get(&record, "c")->position,
+                  POSITION_BEHIND, &decision);
+    return decision.verdict;
+}
+
+/* b is promoted, and c then reports that position. */
+static enum verdict after_promotion(const char *position)
+{
+    assert_int_equal(promote("b"), VERDICT_GO);
+    store(&decision.next);
+    report_at("c", position);
+    assert_true(record_get(&record, "c")->diverged);
+    return c_joins();
 }
 
 #define MOVED                                                                  \
@@ -68,24 +88,23 @@ static bool diverges_after_promotion(const char *position)
 static void a_standby_diverges_only_by_dropped_writes(void **state)
 {
     (void)state;
-    given(MOVED "node c 2 member 1:10\n");
-    assert_false(diverges_after_promotion("3:25,2:20,1:10"));
     given(MOVED "node c 1 - 1:10\n\nunbroken c 2\n");
-    assert_false(diverges_after_promotion("3:25,2:20,1:10"));
-    given(MOVED "node c 2 member 1:10\n");
-    assert_true(diverges_after_promotion("3:25,2:21,1:10"));
+    assert_int_equal(after_promotion("3:25,2:20,1:10"), VERDICT_WAIT);
     given(MOVED "node c 1 - 1:10\n");
-    assert_true(diverges_after_promotion("1:11"));
+    assert_int_equal(after_promotion("1:11"), VERDICT_REBUILD);
     given(
         TERM_2
         "node b 2 member,closed 2:20,1:10\nnode a 2 - 1:10\nnode c 2 - 1:10\n");
-    assert_true(diverges_after_promotion("2:21,1:10"));
+    assert_int_equal(after_promotion("2:21,1:10"), VERDICT_REBUILD);
 }
 
-/* Term 2 began with `base`, and its primary a has closed at `last`. */
+/* Term 2 began with `base`, and its primary a has closed at `last`. Now b is at `primary`. It compares while
+ * it serves, or else at its next promotion. */
 static bool diverges_after_move(const char *base, const char *last,
-                                const char *position)
+                                const char *primary, const char *position)
 {
+    static struct record in_doubt;
+    struct position now;
     char lines[512];
 
     snprintf(lines, sizeof lines,
@@ -93,29 +112,50 @@ static bool diverges_after_move(const char *base, const char *last,
              "node b 2 member,closed %s\nnode c 2 member %s\n",
              base, last, last, base);
     given(lines);
-    return diverges_after_promotion(position);
+    assert_int_equal(after_promotion(position), VERDICT_WAIT);
+    in_doubt = record;
+    assert_true(position_parse(primary, &now));
+    decision_end_doubts(&record, &now);
+    const bool diverged = record_get(&record, "c")->diverged;
+
+    assert_int_equal(c_joins(), diverged ? VERDICT_REBUILD : VERDICT_GO);
+    record = in_doubt;
+    report_at("a", last);
+    report_at("b", primary);
+    assert_int_equal(promote("b"), VERDICT_GO);
+    assert_int_equal(record_get(&decision.next, "c")->diverged, diverged);
+    return diverged;
 }
 
 static void only_the_new_primary_continues_the_base(void **state)
 {
-    const char *const base = "O:10,*1:10", *const last = "A:5,O:10,*2:15";
+    const char *const base = "O:10,*1:10", *const last = "A:5,O:10,*2:15",
+                      *const now = "B:9,A:5,O:10,*4:24";
 
     (void)state;
-    assert_false(diverges_after_move(base, last, "B:3,A:5,O:10,*3:18"));
-    /* b has been the primary before. */
-    assert_false(diverges_after_move(base, last, "O:13,A:5,*3:18"));
-    assert_true(diverges_after_move(base, last, "B:3,A:6,O:10,*3:19"));
+    assert_false(diverges_after_move(base, last, now, "B:3,A:5,O:10,*3:18"));
+    /* b has been the primary before, or it has not. */
+    assert_false(
+        diverges_after_move(base, last, "O:14,A:5,*4:19", "O:13,A:5,*3:18"));
+    assert_true(diverges_after_move(base, last, now, "O:13,A:5,*3:18"));
+    assert_true(diverges_after_move(base, last, now, "B:3,A:6,O:10,*3:19"));
     /* a has restarted, with the new UUID N. */
-    assert_true(diverges_after_move(base, last, "B:3,A:5,O:10,N:1,*3:19"));
+    assert_true(diverges_after_move(base, last, now, "B:3,A:5,O:10,N:1,*3:19"));
+    assert_true(diverges_after_move(base, last, now, "N:1,A:5,O:10,*3:16"));
     /* a has made its first write as a standby. */
-    assert_true(diverges_after_move(base, base, "A:1,O:10,*3:11"));
-    assert_true(diverges_after_move(base, base, "B:3,A:1,O:10,*3:14"));
-    assert_true(diverges_after_move("-", "-", "A:1,*3:1"));
+    assert_true(diverges_after_move(base, base, base, "A:1,O:10,*3:11"));
+    assert_true(diverges_after_move(base, base, "B:9,O:10,*4:19",
+                                    "B:3,A:1,O:10,*3:14"));
+    assert_true(diverges_after_move("-", "-", "B:9,*4:9", "A:1,*3:1"));
     /* MariaDB: an idle domain, and a copy that lacks the end of an old term. */
     assert_false(diverges_after_move("0-1:4,1-1:6,&1:10", "0-1:4,1-1:6,&1:10",
+                                     "0-1:4,1-3:9,1-1:6,&4:13",
                                      "0-1:4,1-3:8,1-1:6,&3:12"));
-    assert_false(
-        diverges_after_move("0-1:10", "0-2:20,0-1:10", "0-3:25,0-2:20,0-1:12"));
+    assert_false(diverges_after_move("0-1:10", "0-2:20,0-1:10",
+                                     "0-3:25,0-2:20,0-1:10",
+                                     "0-3:25,0-2:20,0-1:12"));
+    /* Redis: REPLICAOF NO ONE has given a the replication ID X. */
+    assert_true(diverges_after_move("A:10", "A:20", "B:30,A:20", "X:25,A:20"));
 }
 
 static void a_standby_that_lost_writes_reports_no_backlog(void **state)

@@ -47,6 +47,7 @@ static void step(const struct record *next, enum state_event event,
 
         for (size_t row = 0; from != to && row < TRANSITION_COUNT; row++) {
             if (TRANSITIONS[row].event != event ||
+                (TRANSITIONS[row].from & 1U << from) == 0 ||
                 (TRANSITIONS[row].node == SELF) != (strcmp(name, self) == 0))
                 continue;
             left[row] |= 1U << from;
@@ -102,6 +103,7 @@ static void change_members(const char *self)
         step(&next, STATE_ON_UPDATE, self);
         return;
     }
+    decision_end_doubts(&next, &position);
     if (!record.changing)
         members_change(&next, pick(2), gone, &position);
     else if (pick(3) == 0)
@@ -149,11 +151,17 @@ static void every_change_is_in_the_tables_and_every_row_is_needed(void **state)
     static void (*const events[])(const char *) = {
         report,         report,         promote_or_join, promote_or_join,
         change_members, change_members, replace_data};
+    /* Chance leads there too rarely. */
+    const char *in_doubt =
+        "format 1\nterm 2\nprimary a\nbase 1:2\nnode a 2 - 1:2\n"
+        "node c 2 closed,apart 2:3,1:2\n\nunbroken c 2\n";
 
     (void)state;
     for (unsigned walk = 0; walk < WALKS; walk++) {
         seed = walk;
         record = (struct record){.term = 0};
+        if (walk % 10 == 9)
+            assert_int_equal(record_parse(in_doubt, &record), 0);
         for (unsigned i = 0; i < STEPS; i++) {
             const char *self = NAMES[pick(NODES)];
 
