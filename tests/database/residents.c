@@ -242,11 +242,12 @@ static void give_early_order(const struct machine *node)
     const struct failover failover = {.self = node->server->name,
                                       .policy = cluster.policy};
     const struct record *record = &cluster.record;
-    enum failover_order order =
-        failover_order(&failover, record, &resident_of(node)->lease);
+    struct failover_lease *lease = &resident_of(node)->lease;
+    enum failover_order order = failover_order(&failover, record, lease);
 
     if (reaches_group(node) &&
-        failover_is_order_urgent(&failover, record, &resident_of(node)->lease))
+        failover_urgent_order(&failover, record, lease,
+                              lease->guarded && node->stalled, &order))
         say(node, (struct step_order){.order = order, .term = record->term});
 }
 

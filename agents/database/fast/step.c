@@ -562,18 +562,12 @@ static bool would_hang(const struct step *step)
 /* What must not wait for the turn. */
 static void give_urgent_order(struct step *step, const struct record *record)
 {
-    /* The stalled target of a move would go on competing for the lease. */
-    if (!record_is_primary(record, step->action.self) && would_hang(step))
-        step->order.order = FAILOVER_BARRED;
-    else if (!failover_is_order_urgent(&step->action.failover, record,
-                                       &step->lease))
+    if (!failover_urgent_order(&step->action.failover, record, &step->lease,
+                               would_hang(step), &step->order.order))
         return;
     say(&step->order, sizeof step->order);
-    /* That removes the filter, so the record must not come to rely on it. */
-    if (step->order.order == FAILOVER_IDLE) {
-        step->lease.guarded = step->lease.backed = false;
+    if (step->order.order == FAILOVER_IDLE)
         step->facts &= ~(unsigned)STEP_GUARDED;
-    }
 }
 
 int step_run(struct ocf *ocf)

@@ -305,10 +305,12 @@ enum failover_order failover_order(const struct failover *failover,
                                    const struct record *record,
                                    const struct failover_lease *lease);
 
-/* Whether clients or a successor wait for that order, so that it precedes the step's turn. */
-bool failover_is_order_urgent(const struct failover *failover,
-                              const struct record *record,
-                              const struct failover_lease *lease);
+/* Whether clients or a successor wait for that *order, so that it precedes the step's turn. It may then have
+ * changed, and *lease is as the order leaves it. `stalled`: the server hangs behind the filter. */
+bool failover_urgent_order(const struct failover *failover,
+                           const struct record *record,
+                           struct failover_lease *lease, bool stalled,
+                           enum failover_order *order);
 
 /* For a step whose server has ended, and whose node has given up the role. If it was a primary without a
  * lease, the record now says that it serves only under one. So a standby goes ahead. */

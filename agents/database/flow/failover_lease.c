@@ -127,9 +127,9 @@ enum failover_order failover_order(const struct failover *failover,
                                                        : FAILOVER_IDLE;
 }
 
-bool failover_is_order_urgent(const struct failover *failover,
-                              const struct record *record,
-                              const struct failover_lease *lease)
+static bool is_order_urgent(const struct failover *failover,
+                            const struct record *record,
+                            const struct failover_lease *lease)
 {
     const enum failover_order order = failover_order(failover, record, lease);
 
@@ -138,6 +138,22 @@ bool failover_is_order_urgent(const struct failover *failover,
         return record_is_leased(record) && (lease->guarded || lease->has_role);
     return order == FAILOVER_BARRED ||
            failover_has_handed_over(failover, record);
+}
+
+bool failover_urgent_order(const struct failover *failover,
+                           const struct record *record,
+                           struct failover_lease *lease, bool stalled,
+                           enum failover_order *order)
+{
+    /* The stalled target of a move would go on competing for the lease. */
+    if (stalled && !record_is_primary(record, failover->self))
+        *order = FAILOVER_BARRED;
+    else if (!is_order_urgent(failover, record, lease))
+        return false;
+    /* That removes the filter, so the record must not come to rely on it. */
+    if (*order == FAILOVER_IDLE)
+        lease->guarded = lease->backed = false;
+    return true;
 }
 
 void failover_lease_prepare(const struct failover *failover,

@@ -1,0 +1,128 @@
+/* Moments of the flow that tests/database/model reaches too rarely. */
+#include "agents/database/flow/failover.h"
+
+#include "tests/unit/unit.h"
+
+#define TERM_2 "format 1\nterm 2\nprimary a\nacks 1\nbase 1:10\n"
+
+static struct record record;
+
+static void a_step_does_not_rely_on_a_filter_that_it_removes(void **state)
+{
+    const struct failover failover = {.self = "a"};
+    struct failover_lease lease = {.guarded = true, .backed = true};
+
+    (void)state;
+    assert_int_equal(record_parse(TERM_2 "ending 1\nnode a 2 closed 1:10\nnode "
+                                         "b 2 member 1:10\n\nahead 3 b\n",
+                                  &record),
+                     0);
+    enum failover_order order = failover_order(&failover, &record, &lease);
+
+    assert_true(
+        failover_urgent_order(&failover, &record, &lease, false, &order));
+    assert_int_equal(order, FAILOVER_IDLE);
+    assert_false(lease.guarded || lease.backed);
+}
+
+static void a_stall_bars_a_target_but_not_the_primary(void **state)
+{
+    const struct failover primary = {.self = "a"}, target = {.self = "b"};
+    struct failover_lease lease = {.guarded = true};
+    enum failover_order order = FAILOVER_HOLD;
+
+    (void)state;
+    assert_int_equal(
+        record_parse(TERM_2
+                     "node a 2 - 1:10\nnode b 2 member 1:10\n\nleased 2\n",
+                     &record),
+        0);
+    assert_true(failover_urgent_order(&primary, &record, &lease, true, &order));
+    assert_int_equal(order, FAILOVER_HOLD);
+    assert_false(
+        failover_urgent_order(&target, &record, &lease, false, &order));
+    assert_true(failover_urgent_order(&target, &record, &lease, true, &order));
+    assert_int_equal(order, FAILOVER_BARRED);
+}
+
+static int read_record(void *context, struct record *out)
+{
+    (void)context;
+    *out = record;
+    return 0;
+}
+
+static int all_stream(void *context, const struct record *of,
+                      struct health health[RECORD_NODES])
+{
+    (void)context;
+    for (size_t i = 0; i < of->count; i++)
+        health[i] =
+            (struct health){.state = HEALTH_STREAMING, .term = of->term};
+    return 0;
+}
+
+static bool is_online(void *context, const char *node)
+{
+    (void)context, (void)node;
+    return true;
+}
+
+static int has_lost_writes(void *context, struct driver_status *status)
+{
+    (void)context;
+    status->stopped = status->truncated = true;
+    status->position = record.base;
+    return 0;
+}
+
+/* Its failure ends the monitor. */
+static int note_demotion(void *demoted)
+{
+    *(bool *)demoted = true;
+    return 1;
+}
+
+/* Whether b goes on to report its loss, and to follow again. */
+static bool lossy_standby_reports(const char *nosync)
+{
+    const struct record_store store = {.read = read_record,
+                                       .read_health = all_stream};
+    const struct driver driver = {.monitor = has_lost_writes,
+                                  .demote = note_demotion};
+    bool demoted = false;
+    struct failover failover = {.self = "b",
+                                .policy.nosync = nosync,
+                                .store = &store,
+                                .is_online = is_online,
+                                .driver = &driver,
+                                .driver_context = &demoted};
+
+    assert_int_equal(
+        record_parse(
+            TERM_2
+            "change 1 2:20,1:10\nnode a 2 - 1:10\n"
+            "node b 2 member,next,doubtful 1:10\nnode c 2 member,next 1:10\n",
+            &record),
+        0);
+    failover_monitor_standby(&failover);
+    return demoted;
+}
+
+static void no_change_of_members_is_left_to_a_nosync_standby(void **state)
+{
+    (void)state;
+    assert_false(lossy_standby_reports(""));
+    assert_true(lossy_standby_reports("c"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_step_does_not_rely_on_a_filter_that_it_removes),
+        cmocka_unit_test(a_stall_bars_a_target_but_not_the_primary),
+        cmocka_unit_test(no_change_of_members_is_left_to_a_nosync_standby),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
