@@ -43,12 +43,13 @@ libprogram_a_SOURCES = \
 	supervise/program/execute.c supervise/program/execute.h \
 	supervise/program/family.c supervise/program/family.h \
 	supervise/program/guard.c supervise/program/guard.h \
-	supervise/program/host.c supervise/program/host.h \
+	supervise/program/host.c supervise/program/host.h supervise/program/host_state.h \
 	supervise/program/options.c supervise/program/options.h \
 	supervise/program/pidfile.c supervise/program/pidfile.h \
 	supervise/program/ready.c supervise/program/ready.h \
 	supervise/program/relay.c supervise/program/relay.h \
 	supervise/program/score.c supervise/program/score.h \
+	supervise/program/takeover.c supervise/program/takeover.h \
 	supervise/program/trial.c supervise/program/trial.h \
 	supervise/program/words.c
 hotwarm_program_SOURCES = supervise/program/main.c

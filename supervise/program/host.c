@@ -13,20 +13,19 @@
 
 #include "lib/log.h"
 #include "lib/mem.h"
-#include "lib/newer_calls.h"
 #include "supervise/cluster.h"
 #include "supervise/command.h"
 #include "supervise/lines.h"
 #include "supervise/program/cause.h"
 #include "supervise/program/ending.h"
 #include "supervise/program/execute.h"
+#include "supervise/program/host_state.h"
 #include "supervise/program/pidfile.h"
 #include "supervise/program/ready.h"
 #include "supervise/program/relay.h"
 #include "supervise/program/score.h"
+#include "supervise/program/takeover.h"
 #include "supervise/program/trial.h"
-
-enum state { IDLE, STARTING, RUNNING, ENDING, FAILED, LEAVING, GONE };
 
 static const char *const state_names[] = {
     "idle", "starting", "running", "ending", "failed", "leaving", "gone"};
@@ -45,34 +44,6 @@ enum {
     SERVES_MAX = GUARD_WORD_BYTES
 };
 
-struct host {
-    qb_loop_t *loop;
-    struct host_settings settings;
-    const char *name; /* of the resource */
-    enum state state;
-    char serves[SERVES_MAX]; /* what is said to HAProxy while it runs */
-    bool stop_asked;
-    bool deciding; /* whether it can be executed */
-    bool ended;    /* leaving: nothing of the family is left */
-    bool cleared;  /* leaving: nor of the score */
-    struct family family;
-    struct enter enter;
-    struct execute execute;
-    struct ending ending;
-    uint64_t began_ms;  /* the program */
-    uint64_t trial_ms;  /* how long it has to run before it is ready; trial.h */
-    bool is_ready;      /* but still on trial */
-    struct timer late;  /* nobody waits for longer until it is ready */
-    struct timer trial; /* until it has lasted long enough; trial.h */
-    struct timer beat;
-    struct score score;
-    struct ready *ready;
-    struct relay *relay;
-    struct lines *lines;
-    struct cluster *cluster;
-    struct command *command;
-};
-
 /* ---- answers ---- */
 
 /* To all who wait for `what`: "ok", or "error" with the reason. */
@@ -88,27 +59,12 @@ static void answer(struct host *host, enum waits what, const char *error)
     buf_free(&text);
 }
 
-static void write_will(const struct host *host)
-{
-    struct guard_will *will = host->settings.will;
-
-    if (will == NULL)
-        return;
-    will->began_ms = host->began_ms;
-    will->score = host->score.usual;
-    will->enter = host->enter;
-    will->check = *host->settings.check;
-    snprintf(will->word, sizeof(will->word), "%s", host->settings.check->word);
-    will->program =
-        host->state == RUNNING && !host->stop_asked ? host->family.program : 0;
-}
-
 /* What is said to HAProxy. */
 static void turn(struct host *host, enum state state)
 {
     host->state = state;
     host->settings.check->word = state == RUNNING ? "ready up\n" : "stopped\n";
-    write_will(host);
+    takeover_write_will(host);
 }
 
 /* ---- the end ---- */
@@ -305,7 +261,7 @@ static int32_t host_on_program_ended(int32_t fd, int32_t revents, void *data)
     execute_decided(&host->execute);
     stop_listening(host);
     host->family.program = 0;
-    write_will(host);
+    takeover_write_will(host);
     if (host->state == STARTING || host->state == RUNNING)
         fail(host, &end);
     else
@@ -439,7 +395,7 @@ static void host_on_end(struct host *host, struct lines_asker *asker,
 static void stop(struct host *host, uint64_t limit_ms)
 {
     host->stop_asked = true;
-    write_will(host);
+    takeover_write_will(host);
     if (host->state == IDLE || host->state == FAILED)
         leave(host);
     else
@@ -639,7 +595,7 @@ static void host_on_asked(void *context, struct lines_asker *asker,
         buf_printf(&text, "ok\n");
         break;
     }
-    write_will(host);
+    takeover_write_will(host);
     if (text.len > 0)
         lines_answer(asker, &text);
     buf_free(&text);
@@ -674,50 +630,6 @@ static void make_cluster(struct host *host)
     }
 }
 
-bool host_lacks_guard(const struct host *host)
-{
-    return host->settings.will != NULL && host->settings.will->program != 0 &&
-           getppid() != host->family.guard;
-}
-
-static void host_on_beat(void *context)
-{
-    struct host *host = context;
-
-    host->settings.will->beats++;
-    timer_arm(&host->beat, GUARD_BEAT_MS);
-    if (host_lacks_guard(host))
-        qb_loop_stop(host->loop);
-    else if (host->relay != NULL)
-        relay_start(host->relay, host->loop);
-}
-
-/* From a hotwarm-program that has died. The agent's next monitor reports a port that is lost. */
-static int take_over(struct host *host, const struct guard_will *will)
-{
-    struct process *process = &host->execute.process;
-    char error[WHY_MAX];
-
-    *process = (struct process){will->program, pidfd_open(will->program, 0)};
-    if (process->fd < 0)
-        return errno;
-    host->state = RUNNING;
-    host->ended = false;
-    host->family.program = process->pid;
-    host->began_ms = will->began_ms;
-    host->enter = will->enter;
-    if (will->check.fd >= 0)
-        agentcheck_open(host->settings.check, will->check.where, error,
-                        sizeof(error));
-    memcpy(host->serves, will->word, sizeof(host->serves));
-    host->settings.check->word = host->serves;
-    log_warn("%s: hotwarm-program or its guard has died or hung: taking over "
-             "the program (pid %d)",
-             host->name, (int)process->pid);
-    return -qb_loop_poll_add(host->loop, QB_LOOP_HIGH, process->fd, POLLIN,
-                             host, host_on_program_ended);
-}
-
 int host_start(qb_loop_t *loop, const struct host_settings *settings,
                struct host **out)
 {
@@ -742,17 +654,15 @@ int host_start(qb_loop_t *loop, const struct host_settings *settings,
                                    .context = host};
     host->ending.timer = (struct timer){
         .loop = loop, .fire = host_on_ending_timer, .context = host};
-    host->beat =
-        (struct timer){.loop = loop, .fire = host_on_beat, .context = host};
     host->late =
         (struct timer){.loop = loop, .fire = host_on_late, .context = host};
     host->trial =
         (struct timer){.loop = loop, .fire = host_on_trial, .context = host};
-    if (settings->will != NULL)
-        timer_arm(&host->beat, GUARD_BEAT_MS);
-    if (settings->will != NULL && settings->will->program != 0)
-        rc = take_over(host, settings->will);
-    else
+    rc = takeover_begin(host);
+    if (host->state == RUNNING)
+        rc = -qb_loop_poll_add(loop, QB_LOOP_HIGH, host->execute.process.fd,
+                               POLLIN, host, host_on_program_ended);
+    else if (rc == 0)
         turn(host, IDLE);
     if (rc == 0) {
         const int relayed = relay_start(host->relay, loop);
@@ -790,7 +700,7 @@ void host_free(struct host *host)
     ready_close(host->ready);
     cluster_free(host->cluster);
     lines_close(host->lines);
-    if (host_lacks_guard(host))
+    if (takeover_lacks_guard(host))
         relay_suspend(host->relay);
     else
         relay_end(host->relay);

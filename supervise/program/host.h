@@ -76,9 +76,6 @@ int host_start(qb_loop_t *loop, const struct host_settings *settings,
 /* As a stop on the socket. */
 void host_stop(struct host *host);
 
-/* Then the loop ends, and host_free leaves the program and the relay's pipes to a successor. */
-bool host_lacks_guard(const struct host *host);
-
 /* NULL is allowed. */
 void host_free(struct host *host);
 

@@ -22,6 +22,7 @@
 #include "lib/version.h"
 #include "supervise/launch.h"
 #include "supervise/program/host.h"
+#include "supervise/program/takeover.h"
 #include "supervise/sockets.h"
 #include "supervise/startup.h"
 
@@ -161,7 +162,7 @@ static int serve(struct supervisor *supervisor, int rc, bool *unguarded)
         if (supervisor->will == NULL || supervisor->will->program == 0)
             unlink(supervisor->socket_path);
     }
-    *unguarded = rc == 0 && host_lacks_guard(supervisor->host);
+    *unguarded = rc == 0 && takeover_lacks_guard(supervisor->host);
     host_free(supervisor->host);
     supervisor->host = NULL;
     if (supervisor->loop != NULL)
