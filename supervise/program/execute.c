@@ -10,8 +10,9 @@
 #include <unistd.h>
 
 #include "lib/newer_calls.h"
+#include "supervise/program/family.h"
 
-enum { PIPE_FD = 3, LIFELINE_FD = 4, BEYOND_SCRIPTS_FD = 40 };
+enum { PIPE_FD = 3, LIFELINE_FD = 4 };
 
 struct launching {
     const struct enter *enter;
@@ -41,7 +42,7 @@ static int try_log(const char *path, char *error, size_t error_size)
 /* As root. False: errno. */
 static bool hold_lifeline(void)
 {
-    const int fd = fcntl(LIFELINE_FD, F_DUPFD, BEYOND_SCRIPTS_FD);
+    const int fd = fcntl(LIFELINE_FD, F_DUPFD, FAMILY_LIFELINE_FD);
 
     return fd >= 0 && close(LIFELINE_FD) == 0 &&
            fcntl(fd, F_SETOWN, getpid()) == 0 &&

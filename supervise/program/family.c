@@ -80,6 +80,20 @@ static void take_census(struct census *census)
         qsort(census->all, census->count, sizeof(struct relative), compare);
 }
 
+/* Only the link is read: a stranger's file may be on a disk that hangs. */
+static bool holds_lifeline(const struct family *family, pid_t pid)
+{
+    char path[PROC_PATH], name[PROC_PATH] = "";
+    unsigned long long inode;
+
+    snprintf(path, sizeof(path), "/proc/%d/fd/%d", (int)pid,
+             FAMILY_LIFELINE_FD);
+    return family->lifeline != 0 &&
+           readlink(path, name, sizeof(name) - 1) > 0 &&
+           sscanf(name, "pipe:[%llu]", &inode) == 1 &&
+           inode == family->lifeline;
+}
+
 static bool belongs(const struct family *family, const struct census *census,
                     pid_t pid)
 {
@@ -92,6 +106,8 @@ static bool belongs(const struct family *family, const struct census *census,
             return true;
         if (pid == self && self != family->guard)
             return false;
+        if (pid != self && holds_lifeline(family, pid))
+            return true;
         struct relative wanted = {.pid = pid};
         const struct relative *found = NULL;
         if (census->count > 0)

@@ -11,6 +11,9 @@
  *   So the family is: the program, what descends from it, and the guard's other
  *   children with theirs.
  *
+ *   A database outlives its guard, and its orphans then go to process 1. They are known by the
+ *   lifeline (guard.h), which they have inherited as descriptor FAMILY_LIFELINE_FD.
+ *
  * INVARIANTS (tests/supervise/run-program)
  *   When hotwarm-program ends without a successor, the guard kills what is left and
  *   then ends itself. The lock that both hold is free only then.
@@ -26,9 +29,12 @@
 #include <stddef.h>
 #include <sys/types.h>
 
+enum { FAMILY_LIFELINE_FD = 40 }; /* beyond those that scripts use */
+
 struct family {
     pid_t guard;
-    pid_t program; /* 0: it does not run */
+    pid_t program;  /* 0: it does not run */
+    ino_t lifeline; /* of that pipe; 0: there is none */
 };
 
 /* Signals all of the family, 0 to signal none. How many there are. */

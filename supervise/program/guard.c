@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -40,19 +41,17 @@ static bool reap(void)
 }
 
 /* `supervisor` 0: it has ended already. */
-__attribute__((noreturn)) static void end_after(pid_t supervisor, int lock_fd)
+__attribute__((noreturn)) static void end_after(const struct family *family,
+                                                pid_t supervisor, int lock_fd)
 {
-    const struct family family = {.guard = getpid()};
     pid_t ended = 0;
 
     if (dup2(lock_fd, 0) == 0)
         syscall(SYS_close_range, 1, ~0U, 0);
     while (ended != supervisor && (ended >= 0 || errno == EINTR))
         ended = wait(NULL);
-    while (reap()) {
-        family_signal(&family, SIGKILL);
+    while (family_signal(family, SIGKILL) > 0 || reap())
         poll(NULL, 0, PAUSE_MS);
-    }
     _exit(0);
 }
 
@@ -78,16 +77,17 @@ static void watch(pid_t supervisor, const struct guard_will *will)
 }
 
 /* Returns in a successor. */
-static void replace(pid_t supervisor, int lock_fd, struct guard_will *will)
+static void replace(const struct family *family, pid_t supervisor, int lock_fd,
+                    struct guard_will *will)
 {
     while (supervisor != 0) {
         watch(supervisor, will);
         if (will->program == 0 || will->beats == 0)
-            end_after(0, lock_fd);
+            end_after(family, 0, lock_fd);
         will->beats = 0;
         supervisor = fork();
         if (supervisor < 0)
-            end_after(0, lock_fd);
+            end_after(family, 0, lock_fd);
     }
 }
 
@@ -95,8 +95,11 @@ int guard_begin(struct family *family, int lock_fd, struct guard_will *will,
                 void (*let_go)(void *context), void *context)
 {
     sigset_t all, before;
+    struct stat lifeline = {.st_ino = 0};
 
-    *family = (struct family){.guard = getpid()};
+    if (will != NULL && fstat(will->lifeline, &lifeline) < 0)
+        return errno;
+    *family = (struct family){.guard = getpid(), .lifeline = lifeline.st_ino};
     signal(SIGCHLD, SIG_DFL);
     if (prctl(PR_SET_CHILD_SUBREAPER, 1) < 0)
         return errno;
@@ -108,9 +111,9 @@ int guard_begin(struct family *family, int lock_fd, struct guard_will *will,
     sigfillset(&all);
     sigprocmask(SIG_BLOCK, &all, &before);
     if (will == NULL)
-        end_after(pid, lock_fd);
+        end_after(family, pid, lock_fd);
     let_go(context);
-    replace(pid, lock_fd, will);
+    replace(family, pid, lock_fd, will);
     sigprocmask(SIG_SETMASK, &before, NULL);
     prctl(PR_SET_NAME, "hotwarm-program");
     return 0;
