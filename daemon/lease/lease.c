@@ -339,6 +339,18 @@ bool lease_hear(struct lease *lease, uint32_t sender, const uint8_t *bytes,
     return true;
 }
 
+bool lease_is_backed(const struct lease *lease, const struct lease_name *row,
+                     uint64_t now_ms)
+{
+    struct config newest, committed;
+
+    if (now_ms >= row->promised_until_ms)
+        return false;
+    lease->calls.voters(lease->calls.context, &newest, &committed);
+    return row->promised_to == lease->self ||
+           (config_majority(&newest) <= 2 && config_majority(&committed) <= 2);
+}
+
 bool lease_is_denied(const struct lease *lease, const struct lease_name *row,
                      uint64_t now_ms)
 {

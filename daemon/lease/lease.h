@@ -108,6 +108,10 @@ bool lease_hear(struct lease *lease, uint32_t sender, const uint8_t *bytes,
 /* Whether a voter was asked, and has sent no message of any kind for longer than that lease. */
 bool lease_is_silent(const struct lease *lease, uint32_t node, uint64_t now_ms);
 
+/* Whether this voter knows of a majority for the name: it holds it, or it and the node that it backs are one. */
+bool lease_is_backed(const struct lease *lease, const struct lease_name *row,
+                     uint64_t now_ms);
+
 /* Whether this node keeps asking for the name, and has not held it in the last second. */
 bool lease_is_denied(const struct lease *lease, const struct lease_name *row,
                      uint64_t now_ms);

@@ -128,7 +128,7 @@ static void report_leases(void *context, struct buf *lines)
 
         if (strpbrk(row->name, " \r\n") != NULL)
             continue;
-        if (now_ms < row->promised_until_ms)
+        if (lease_is_backed(service->lease, row, now_ms))
             buf_printf(&backed, "%s ", row->name);
         if (lease_is_denied(service->lease, row, now_ms))
             buf_printf(&denied, "%s ", row->name);

@@ -8,7 +8,7 @@
  *      +held           granted
  *      :N              not granted; asking again is useless for N milliseconds
  *
- *   HOTWARM REPORT lists the names for which this voter backs any node as leases_backed, and those
+ *   HOTWARM REPORT lists the names of lease_is_backed as leases_backed, and those
  *   of lease_is_denied as leases_denied.
  *
  *   The messages take lanes only. Corosync delivers nothing after a node's death, which is

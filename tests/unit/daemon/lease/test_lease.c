@@ -232,6 +232,21 @@ static void a_lease_is_denied_while_restarted_voters_refuse_it(void **state)
     assert_false(lease_is_denied(lease, lease->names, now));
 }
 
+static void one_promise_of_five_voters_proves_no_majority(void **state)
+{
+    const struct lease *holder = &nodes[1].lease, *voter = &nodes[2].lease;
+
+    (void)state;
+    begin(3);
+    assert_true(take(1).granted);
+    assert_true(lease_is_backed(voter, voter->names, now));
+    assert_false(lease_is_backed(voter, voter->names, now + MS));
+    begin(5);
+    assert_true(take(1).granted);
+    assert_true(lease_is_backed(holder, holder->names, now));
+    assert_false(lease_is_backed(voter, voter->names, now));
+}
+
 static void a_voter_is_silent_from_an_overdue_answer_to_any_message(
     void **state)
 {
@@ -399,6 +414,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_lease_is_denied_while_restarted_voters_refuse_it),
+        cmocka_unit_test(one_promise_of_five_voters_proves_no_majority),
         cmocka_unit_test(a_successor_waits_for_the_promises),
         cmocka_unit_test(one_node_that_misses_the_holder_changes_nothing),
         cmocka_unit_test(one_of_two_that_ask_at_once_is_granted),
