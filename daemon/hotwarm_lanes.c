@@ -330,6 +330,8 @@ static void hear_daemon(struct helper *helper)
     if (len <= 0)
         exit(0);
     text[len] = '\0';
+    if (strcmp(text, "ping") == 0)
+        tell(-1, "pong");
     if (strcmp(text, "look") == 0)
         helper->look_ms = 0;
     if (sscanf(text, "out %" SCNu32 " %" SCNu16 " %u", &node, &port, &try) ==

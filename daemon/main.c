@@ -222,8 +222,11 @@ static void replace_helper(struct hotwarmd *d)
 {
     const uint64_t now_ns = clock_monotonic_ns();
 
-    if (d->kept->layout == 0 || now_ns < d->kept->helper_due_ns ||
-        !lanes_have_lost_helper(&d->ring.lanes))
+    if (d->kept->layout == 0 || now_ns < d->kept->helper_due_ns)
+        return;
+    if (d->ring.lanes.port != 0)
+        laneio_ping(&d->ring.lanes.laneio);
+    if (!lanes_have_lost_helper(&d->ring.lanes))
         return;
     d->kept->helper_due_ns = now_ns + MAIN_HELPER_MS * 1000000ull;
     end(d, 1);

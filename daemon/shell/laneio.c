@@ -116,6 +116,7 @@ static int32_t on_helper(int32_t socket, int32_t revents, void *data)
         laneio_close(laneio);
         return 0;
     }
+    laneio->unanswered = 0;
     laneio_take(laneio, text, fd);
     return 0;
 }
@@ -149,6 +150,15 @@ void laneio_connect(const struct laneio *laneio, uint32_t node, uint16_t port,
 void laneio_look(const struct laneio *laneio)
 {
     laneio_say(laneio, "look");
+}
+
+void laneio_ping(struct laneio *laneio)
+{
+    if (laneio->fd != 0 && laneio->unanswered++ == LANEIO_PINGS) {
+        log_warn("hotwarm-lanes hangs: replacing it");
+        laneio_close(laneio);
+    }
+    laneio_say(laneio, "ping");
 }
 
 void laneio_close(struct laneio *laneio)

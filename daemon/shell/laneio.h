@@ -11,7 +11,9 @@
  *        "in"                 another node's helper has connected: with the descriptor
  *        "out NODE PORT"      as asked: with the descriptor
  *        "none NODE PORT WHY" it could not
+ *        "pong"               its loop turns
  *      daemon to helper
+ *        "ping"               answer with "pong"
  *        "out NODE PORT TRY"  connect to that port of the node; TRY counts up
  *        "look"               Corosync has restarted, perhaps with more links
  *
@@ -32,7 +34,7 @@
 
 #include <qb/qbloop.h>
 
-enum { LANEIO_MAX = 256 };
+enum { LANEIO_MAX = 256, LANEIO_PINGS = 30 };
 
 #define LANEIO_BANNER "hotwarm-lanes 1\n"
 
@@ -49,6 +51,7 @@ struct laneio {
     struct laneio_events events; /* set by the caller, before laneio_begin */
     qb_loop_t *loop;
     int fd; /* 0: there is no helper */
+    unsigned unanswered;
 };
 
 /* Before confine(). `port`: 0 for any. 0 or errno. */
@@ -60,6 +63,10 @@ void laneio_connect(const struct laneio *laneio, uint32_t node, uint16_t port,
                     unsigned try);
 
 void laneio_look(const struct laneio *laneio);
+
+/* A helper that has left LANEIO_PINGS of them unanswered counts as ended. They are counted, not timed, so
+ * that a pause of the whole node blames nobody. */
+void laneio_ping(struct laneio *laneio);
 
 void laneio_close(struct laneio *laneio);
 
