@@ -181,7 +181,7 @@ bool simulation_ask(const char *run_dir, const char *resource, const char *self,
              urgent ? "urgent-" : "");
     if (!run(&command, resource, self, result))
         return false;
-    if (!result->managed || result->complete)
+    if (result->maintained || result->complete)
         return true;
     command.name = "piped";
     command.script = PREPARE LIVE "--save-input /dev/fd/3 3>&1 >/dev/null | "

@@ -1,6 +1,8 @@
 #include "agents/database/fast/simulation.h"
 
 #include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
 
 #include "tests/unit/unit.h"
 
@@ -118,6 +120,32 @@ static void a_simulation_that_ends_early_is_incomplete(void **state)
     assert_int_equal(seen.rank, -1);
 }
 
+/* Pacemaker has forgotten the instance. Only a complete result tells that from a Pacemaker that is down. */
+static void pacemaker_3_completes_a_simulation_during_a_cleanup(void **state)
+{
+    char dir[] = "/tmp/simulation.XXXXXX", text[128];
+    struct simulation seen;
+    FILE *tool;
+
+    (void)state;
+    assert_non_null(mkdtemp(dir));
+    snprintf(text, sizeof text, "%s/crm_simulate", dir);
+    tool = fopen(text, "w");
+    fputs("#!/bin/sh\n"
+          "echo '<pacemaker-result><cluster_status/>'\n"
+          "[ $1 != --xml-pipe ] || echo '<revised_cluster_status/>'\n"
+          "echo '</pacemaker-result>'\n",
+          tool);
+    fclose(tool);
+    chmod(text, 0700);
+    snprintf(text, sizeof text, "%s:/usr/bin:/bin", dir);
+    setenv("PATH", text, 1);
+    assert_true(simulation_ask(dir, "db", "b", "a", &seen));
+    snprintf(text, sizeof text, "rm -r %s", dir);
+    assert_int_equal(system(text), 0);
+    assert_true(seen.complete && !seen.managed && !seen.maintained);
+}
+
 static void layout_quotes_and_entities_do_not_matter(void **state)
 {
     const char *text =
@@ -149,6 +177,7 @@ int main(void)
         cmocka_unit_test(only_the_configuration_forbids_a_promotion),
         cmocka_unit_test(no_answer_closes_no_primary),
         cmocka_unit_test(a_simulation_that_ends_early_is_incomplete),
+        cmocka_unit_test(pacemaker_3_completes_a_simulation_during_a_cleanup),
         cmocka_unit_test(layout_quotes_and_entities_do_not_matter),
         cmocka_unit_test(an_error_is_no_maintenance),
     };
