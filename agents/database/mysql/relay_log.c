@@ -110,43 +110,61 @@ static bool list_next_file(struct mysql_conn *conn, const char *file)
            mysql_conn_number(conn, "Pos") != 0;
 }
 
-/* `list` is as "[0-1-7,0-2-9]". Raises `newest` to its highest sequence number. */
-static bool has_only_domain(const char *list, uintmax_t domain,
-                            uintmax_t *newest)
+/* The newest sequence number in that domain. */
+static uintmax_t last_in(const struct position *position, uintmax_t domain)
+{
+    char author[POSITION_AUTHOR_BYTES];
+    const struct position_part *head;
+
+    snprintf(author, sizeof author, "%ju-", domain);
+    head = mysql_position_head(position, author);
+    return head != NULL ? head->last : 0;
+}
+
+/* Whether `applied` has all of `list`, as "[0-1-7,1-2-9]", except in `domain`. Raises `newest` to the highest
+ * sequence number of that one. */
+static bool has_other_domains(const struct position *applied, const char *list,
+                              uintmax_t domain, uintmax_t *newest)
 {
     uintmax_t named, number;
 
     while ((list = strpbrk(list, "[,")) != NULL &&
            sscanf(++list, "%ju-%*u-%ju", &named, &number) == 2) {
-        if (named != domain)
+        if (named == domain)
+            *newest = number > *newest ? number : *newest;
+        else if (last_in(applied, named) < number)
             return false;
-        *newest = number > *newest ? number : *newest;
     }
     return true;
 }
 
-/* Whether the files after that of `scan` show that there was only one domain up to the transaction in the
- * current row, and no other is applied. The primary lists its domains at the head of each binary log,
- * where a new relay log begins too. On a new connection, it repeats an old list. So a list that ends just
- * before that transaction includes the rest in `scan` only if a binary log began between the two. */
-static bool shows_one_domain(struct mysql_conn *conn, struct scan *scan)
+/* Whether all is applied that precedes the transaction in the current row, and so the rest in `scan`. In its own
+ * domain, its number shows that. The others are in the later files: the primary lists its domains at the head of
+ * each binary log, where a new relay log begins too. On a new connection, it repeats an old list. So a list that
+ * ends just before that transaction includes the rest only if a binary log began between the two. */
+static bool is_rest_applied(struct mysql_conn *conn, struct scan *scan)
 {
     const char *gtid = strstr(mysql_conn_text(conn, "Info"), "GTID ");
     const uint64_t offset = mysql_conn_number(conn, "End_log_pos");
     const bool rotated = offset > 0 && offset <= scan->end;
     uintmax_t domain, number, listed = 0;
+    struct position applied;
 
     if (gtid == NULL ||
         sscanf(gtid, "GTID %ju-%*u-%ju", &domain, &number) != 2 ||
-        mysql_conn_count(conn, "SELECT INSTR(@@gtid_binlog_pos, ',')=0") == 0)
+        !mysql_dialect_state(conn) || !mysql_dialect_position(conn, &applied))
+        return false;
+    /* Numbers may have gaps, but only another domain overtakes. */
+    if (last_in(&applied, domain) + 1 < number &&
+        last_in(&applied, domain) != mysql_position_writes(&applied))
         return false;
     while (list_next_file(conn, scan->file)) {
         scan_begin(scan, conn, "Log_name", "Pos");
         for (bool more = list_events(conn, scan, HEAD_EVENTS); more;
              more = mysql_conn_next(conn)) {
             if (is_event(conn, "Gtid_list") &&
-                !has_only_domain(mysql_conn_text(conn, "Info"), domain,
-                                 &listed))
+                !has_other_domains(&applied, mysql_conn_text(conn, "Info"),
+                                   domain, &listed))
                 return false;
         }
     }
@@ -173,7 +191,7 @@ static bool find_first_transaction(struct mysql_conn *conn, struct scan *scan)
     } while (result == SCAN_END && list_next_file(conn, scan->file));
     if (result != SCAN_UNAPPLIED)
         return result == SCAN_END;
-    if (!rest.passed_end || shows_one_domain(conn, &rest))
+    if (!rest.passed_end || is_rest_applied(conn, &rest))
         return true;
     mysql_conn_set_error(conn, "the oldest file begins within a transaction, "
                                "which another GTID domain may have overtaken");
