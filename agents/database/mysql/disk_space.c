@@ -13,6 +13,7 @@
 
 #include "agents/database/mysql/backup.h"
 #include "agents/database/mysql/copy.h"
+#include "agents/database/mysql/log_files.h"
 #include "agents/database/mysql/login.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/position.h"
@@ -94,12 +95,7 @@ static bool find_own_writes(struct mysql_conn *conn,
         return false;
     snprintf(keep, MYSQL_PATH_BYTES, "%.400s", mysql_conn_text(conn, "File"));
     dot = strrchr(keep, '.');
-    while (dot != NULL &&
-           mysql_conn_exec(conn,
-                           "SELECT IFNULL(BINLOG_GTID_POS(%s, 4), 'purged') "
-                           "AS start",
-                           mysql_conn_quote(conn, keep)) &&
-           mysql_position_parse(mysql_conn_text(conn, "start"), "", &start)) {
+    while (dot != NULL && mysql_log_files_start(conn, keep, &start)) {
         if (mysql_position_precedes(&start, &shared))
             return true;
         snprintf(dot, 32, ".%06llu", strtoull(dot + 1, NULL, 10) - 1);

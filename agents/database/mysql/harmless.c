@@ -169,19 +169,15 @@ static bool record_allows(const struct record *record, const char *self,
 static bool begins_before(struct mysql_conn *conn, const char *path,
                           const struct errants *errants)
 {
-    const char *file = mysql_conn_quote(conn, basename(path));
     struct position start;
+    const char *set;
 
     if (mysql_conn_is_mariadb(conn))
-        return mysql_conn_exec(
-                   conn, "SELECT IFNULL(BINLOG_GTID_POS(%s, 4), '?') AS start",
-                   file) &&
-               mysql_position_parse(mysql_conn_text(conn, "start"), "",
-                                    &start) &&
+        return mysql_log_files_start(conn, path, &start) &&
                !has_any(&start, errants);
-    return mysql_conn_exec(conn, "SHOW BINLOG EVENTS IN %s LIMIT 1,1", file) &&
-           mysql_gtid_set_highest(mysql_conn_text(conn, "Info"),
-                                  errants->author) <= errants->after;
+    set = mysql_log_files_start_set(conn, path);
+    return set != NULL &&
+           mysql_gtid_set_highest(set, errants->author) <= errants->after;
 }
 
 /* The server lists events slowly, but only it can read encrypted ones. */

@@ -119,23 +119,18 @@ int mysql_kept_writes_is_behind(void *context, const char *node,
 /* Whether the files before `first` are known to have none of them. */
 static bool begins_before(struct mysql_conn *conn, const struct writes *writes)
 {
-    const char *file =
-        mysql_conn_quote(conn, basename(writes->files.words[writes->first]));
+    const char *path = writes->files.words[writes->first], *set;
     struct position start;
 
     if (mysql_conn_is_mariadb(conn))
-        return mysql_conn_exec(
-                   conn, "SELECT IFNULL(BINLOG_GTID_POS(%s, 4), '?') AS start",
-                   file) &&
-               mysql_position_parse(mysql_conn_text(conn, "start"), "",
-                                    &start) &&
+        return mysql_log_files_start(conn, path, &start) &&
                mysql_position_precedes(&start, &writes->shared);
-    return mysql_conn_exec(conn, "SHOW BINLOG EVENTS IN %s LIMIT 1,1", file) &&
+    set = mysql_log_files_start_set(conn, path);
+    return set != NULL &&
            mysql_conn_count(conn,
                             "SELECT GTID_SUBSET(%s, "
                             "GTID_SUBTRACT(@@GLOBAL.gtid_executed, %s))",
-                            writes->gtids,
-                            mysql_conn_quoted(conn, "Info")) == 1;
+                            writes->gtids, mysql_conn_quote(conn, set)) == 1;
 }
 
 /* --- keeping them --- */

@@ -3,9 +3,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#include "agents/database/mysql/position.h"
 
 bool mysql_log_files_list(struct mysql_conn *conn, struct argv *paths)
 {
@@ -22,6 +25,30 @@ bool mysql_log_files_list(struct mysql_conn *conn, struct argv *paths)
         argv_add(paths, "%s/%s", directory, mysql_conn_text(conn, "Log_name"));
     while (mysql_conn_next(conn));
     return true;
+}
+
+static const char *quote_name(struct mysql_conn *conn, const char *path)
+{
+    const char *slash = strrchr(path, '/');
+
+    return mysql_conn_quote(conn, slash != NULL ? slash + 1 : path);
+}
+
+bool mysql_log_files_start(struct mysql_conn *conn, const char *path,
+                           struct position *start)
+{
+    return mysql_conn_exec(
+               conn, "SELECT IFNULL(BINLOG_GTID_POS(%s, 4), '?') AS start",
+               quote_name(conn, path)) &&
+           mysql_position_parse(mysql_conn_text(conn, "start"), "", start);
+}
+
+const char *mysql_log_files_start_set(struct mysql_conn *conn, const char *path)
+{
+    return mysql_conn_exec(conn, "SHOW BINLOG EVENTS IN %s LIMIT 1,1",
+                           quote_name(conn, path))
+               ? mysql_conn_text(conn, "Info")
+               : NULL;
 }
 
 struct stat mysql_log_files_stat(const struct ocf *ocf, const char *path)

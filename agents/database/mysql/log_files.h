@@ -11,6 +11,13 @@
 /* Adds their paths, the oldest first. False: see mysql_conn_error. */
 bool mysql_log_files_list(struct mysql_conn *conn, struct argv *paths);
 
+/* The writes before that file. MariaDB: the newest one of each domain; false if it is not known. MySQL:
+ * their GTID set, which lasts until the next statement; NULL if it is not known. */
+bool mysql_log_files_start(struct mysql_conn *conn, const char *path,
+                           struct position *start);
+const char *mysql_log_files_start_set(struct mysql_conn *conn,
+                                      const char *path);
+
 /* All zero if it cannot be read. */
 struct stat mysql_log_files_stat(const struct ocf *ocf, const char *path);
 

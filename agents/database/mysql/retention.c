@@ -17,14 +17,13 @@ struct search {
     bool failed;
 };
 
-/* MySQL: whether the member has the GTIDs in that column. */
-static bool has_set(const struct search *search, const char *column)
+/* MySQL: whether the member has these GTIDs. */
+static bool has_set(const struct search *search, const char *set)
 {
     for (size_t i = 0; i < search->own->count; i++) {
         const char *author = search->own->parts[i].author;
 
-        if (mysql_gtid_set_highest(mysql_conn_text(search->conn, column),
-                                   author) >
+        if (mysql_gtid_set_highest(set, author) >
             position_last(search->theirs, author))
             return false;
     }
@@ -34,18 +33,15 @@ static bool has_set(const struct search *search, const char *column)
 static bool has_all_before(struct search *search, const char *path)
 {
     struct mysql_conn *conn = search->conn;
-    const char *file = mysql_conn_quote(conn, basename(path));
     struct position start = {0};
 
     if (!mysql_conn_is_mariadb(conn)) {
-        search->failed |=
-            !mysql_conn_exec(conn, "SHOW BINLOG EVENTS IN %s LIMIT 1, 1", file);
-        return has_set(search, "Info");
+        const char *set = mysql_log_files_start_set(conn, path);
+
+        search->failed |= set == NULL;
+        return set != NULL && has_set(search, set);
     }
-    search->failed |=
-        !mysql_conn_exec(conn, "SELECT BINLOG_GTID_POS(%s, 4) AS at", file) ||
-        !mysql_position_parse(mysql_conn_text(conn, "at"),
-                              mysql_conn_text(conn, "at"), &start);
+    search->failed |= !mysql_log_files_start(conn, path, &start);
     return mysql_position_precedes(&start, search->theirs);
 }
 
@@ -58,7 +54,7 @@ static size_t count_reached(struct search *search, const struct argv *files)
     if (!mysql_conn_is_mariadb(search->conn)) {
         search->failed |= !mysql_conn_exec(
             search->conn, "SELECT @@GLOBAL.gtid_purged AS purged");
-        if (!has_set(search, "purged"))
+        if (!has_set(search, mysql_conn_text(search->conn, "purged")))
             return 0;
     }
     while (low < high && !search->failed) {
