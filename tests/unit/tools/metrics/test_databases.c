@@ -1,0 +1,50 @@
+/* NOLINTNEXTLINE(bugprone-suspicious-include): the public function needs a replica group */
+#include "tools/metrics/databases.c"
+
+#include "tests/unit/unit.h"
+
+#define RECORD "format 1\nterm 1\nprimary a\nnode a 1 - -\n"
+
+/* The primary reports that it is well, and its replica that it is denied those leases. */
+static bool is_serving(const char *text, const char *denied)
+{
+    char health[] = "state primary\nterm 1\npromoted 1\nfitness 2\n";
+    redisReply none = {.type = REDIS_REPLY_NIL},
+               well = {.type = REDIS_REPLY_STRING, .str = health};
+    redisReply *values[] = {&none, &well};
+    const redisReply reply = {
+        .type = REDIS_REPLY_ARRAY, .elements = 2, .element = values};
+    struct group holder = {
+        .tree = json_pack("{s[{sssi}]}", "members", "node", "a", "id", 1),
+        .reports = json_pack("[{siss}]", "node", 1, "leases_denied", denied)};
+    struct group group = {.name = "db",
+                          .details = json_object(),
+                          .tree =
+                              json_pack("{s[{ss}]}", "members", "node", "a")};
+    struct record record;
+
+    assert_int_equal(record_parse(text, &record), 0);
+    add_states(&(struct search){.holder = &holder}, &group, &record, &reply);
+    const bool serving = tree_get_flag(group.tree, "serving");
+
+    group_free(&group);
+    group_free(&holder);
+    return serving;
+}
+
+static void a_primary_without_its_lease_does_not_serve(void **state)
+{
+    (void)state;
+    assert_false(is_serving(RECORD "\nleased 1\n", "db2 db "));
+    assert_true(is_serving(RECORD "\nleased 1\n", "db2 "));
+    assert_true(is_serving(RECORD, "db "));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_primary_without_its_lease_does_not_serve),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
