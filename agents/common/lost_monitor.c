@@ -19,10 +19,11 @@
 #include "agents/common/paths.h"
 #include "lib/ocf.h"
 
-enum { ASK_EVERY_MS = 5000, ASK_S = 30, TEXT_BYTES = 256, XPATH_BYTES = 1024 };
+enum { LOOK_EVERY_MS = 500, ASK_EVERY_MS = 5000, ASK_S = 30 };
+enum { TEXT_BYTES = 256, XPATH_BYTES = 1024 };
 
 struct monitor {
-    char resource[TEXT_BYTES], node[TEXT_BYTES];
+    char resource[TEXT_BYTES], node[TEXT_BYTES], node_id[TEXT_BYTES];
     char dir[PATH_MAX], marker[PATH_MAX];
     int interval_ms; /* 0: the action is not recurring */
     int timeout_ms;
@@ -36,12 +37,22 @@ static const char refresh_script[] =
     "grep -q ' managed=\"true\"' && " CIB_SETTLED_SCRIPT " && "
     "crm_resource --refresh --resource \"$1\" --node \"$2\"";
 
+/* $3 is the interval, $4 the node's id. The scheduler ignores an entry beside the history, but the DC
+ * heeds its deletion. */
+static const char confirm_script[] =
+    "cibadmin --modify --scope status --xml-text "
+    "\"<node_state id='$4'><lrm_rsc_op id='$1_monitor_$3'/></node_state>\" && "
+    "cibadmin --delete --xpath "
+    "\"/cib/status/node_state[@id='$4']/lrm_rsc_op[@id='$1_monitor_$3']\"";
+
 /* False: Pacemaker has not called the agent. */
 static bool identify(struct monitor *monitor)
 {
     const char *resource = getenv("OCF_RESOURCE_INSTANCE");
     const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
+    const char *id = getenv("OCF_RESKEY_CRM_meta_on_node_uuid");
 
+    snprintf(monitor->node_id, TEXT_BYTES, "%s", id != NULL ? id : "");
     monitor->interval_ms = (int)ocf_meta("interval", 0);
     monitor->timeout_ms = (int)ocf_meta("timeout", 0);
     return resource != NULL && node != NULL && strchr(resource, '/') == NULL &&
@@ -66,55 +77,112 @@ static enum cib_answer find_result(const struct monitor *monitor)
     return cib_find(xpath, ocf_now_ms() + ASK_S * UINT64_C(1000));
 }
 
-/* False: not now. */
-static bool refresh(const struct monitor *monitor)
+/* Whether the history was written anew, and has this monitor only as the last failure. */
+static enum cib_answer find_lone_failure(const struct monitor *monitor)
 {
-    char seconds[16];
+    char xpath[XPATH_BYTES];
+
+    snprintf(xpath, sizeof xpath,
+             "/cib/status/node_state[@uname='%s']//lrm_resource[@id='%s']"
+             "[lrm_rsc_op/@crm-debug-origin='build_active_RAs']"
+             "[not(lrm_rsc_op/@op-status=-1)]"
+             "/lrm_rsc_op[@interval=%d][not(@operation_key=../lrm_rsc_op/@id)]",
+             monitor->node, monitor->resource, monitor->interval_ms);
+    return cib_find(xpath, ocf_now_ms() + ASK_S * UINT64_C(1000));
+}
+
+static bool run_script(const struct monitor *monitor, const char *script)
+{
+    char seconds[16], interval[16];
     const char *const argv[] = {
-        "/usr/bin/env", "timeout", seconds,           "sh",          "-c",
-        refresh_script, "sh",      monitor->resource, monitor->node, NULL};
+        "/usr/bin/env",   "timeout", seconds,           "sh",          "-c",
+        script,           "sh",      monitor->resource, monitor->node, interval,
+        monitor->node_id, NULL};
     struct launch launch;
 
     snprintf(seconds, sizeof seconds, "%d", ASK_S);
+    snprintf(interval, sizeof interval, "%d", monitor->interval_ms);
     return launch_start(&launch, (char *const *)argv) == 0 &&
            launch_finish(&launch, ocf_now_ms() + ASK_S * UINT64_C(2000)) &&
            launch.status == 0;
 }
 
+/* Nobody can ask whether the DC waits for that. If it does not, it plans its transition again, so
+ * *pause_ms grows. False: the watch is over. */
+static bool confirm_cancellation(const struct monitor *monitor, int *pause_ms)
+{
+    const enum cib_answer answer = find_lone_failure(monitor);
+
+    if (answer != CIB_FOUND)
+        return answer != CIB_NO_PACEMAKER;
+    if (!cib_is_settled() && run_script(monitor, confirm_script))
+        syslog(LOG_INFO,
+               "%s: confirmed the end of a failed monitor, for which a new DC "
+               "may be waiting",
+               monitor->resource);
+    if (*pause_ms < ASK_EVERY_MS)
+        *pause_ms *= 2;
+    return true;
+}
+
+/* False: the watch is over. */
+static bool resume(const struct monitor *monitor)
+{
+    const enum cib_answer answer = find_result(monitor);
+
+    if (answer != CIB_FOUND)
+        return answer == CIB_UNKNOWN;
+    if (!run_script(monitor, refresh_script))
+        return true;
+    syslog(LOG_NOTICE,
+           "%s: Pacemaker had not resumed the monitor after maintenance, so "
+           "the resource was refreshed on this node",
+           monitor->resource);
+    return false;
+}
+
+/* From the end of one run of the monitor until the marker changes. False: the watch is over. */
+static bool await_monitor(const struct monitor *monitor, int changes,
+                          bool failed)
+{
+    struct pollfd touched = {.fd = changes, .events = POLLIN};
+    const uint64_t lost_ms =
+        ocf_now_ms() +
+        (uint64_t)(monitor->interval_ms + monitor->timeout_ms + ASK_EVERY_MS);
+    int pause_ms = LOOK_EVERY_MS;
+
+    if (!failed && poll(&touched, 1, monitor->interval_ms + LOOK_EVERY_MS) != 0)
+        return true;
+    while (ocf_now_ms() < lost_ms) {
+        if (poll(&touched, 1, pause_ms) != 0)
+            return true;
+        if (!confirm_cancellation(monitor, &pause_ms))
+            return false;
+    }
+    while (resume(monitor)) {
+        if (poll(&touched, 1, ASK_EVERY_MS) != 0)
+            return true;
+    }
+    return false;
+}
+
 /* If the process ends while the monitor runs, that starts another one. */
 static void watch(const struct monitor *monitor, int marker)
 {
-    struct pollfd touched = {.fd = inotify_init1(IN_CLOEXEC), .events = POLLIN};
+    const int changes = inotify_init1(IN_CLOEXEC);
     char events[sizeof(struct inotify_event) + NAME_MAX + 1];
-    int lost_ms = monitor->interval_ms + monitor->timeout_ms + ASK_EVERY_MS;
-    int wait_ms = lost_ms;
     struct stat file;
 
-    if (inotify_add_watch(touched.fd, monitor->marker, IN_ATTRIB) < 0)
+    if (inotify_add_watch(changes, monitor->marker, IN_ATTRIB) < 0)
         return;
-    while (fstat(marker, &file) == 0 && file.st_nlink > 0) {
-        if (poll(&touched, 1, wait_ms) != 0) {
-            (void)!read(touched.fd, events, sizeof events);
-            wait_ms = lost_ms;
-            continue;
-        }
-        enum cib_answer answer = find_result(monitor);
-        if (answer == CIB_MISSING || answer == CIB_NO_PACEMAKER)
-            return;
-        if (answer == CIB_FOUND && refresh(monitor)) {
-            syslog(LOG_NOTICE,
-                   "%s: Pacemaker had not resumed the monitor after "
-                   "maintenance, so the resource was refreshed on this node",
-                   monitor->resource);
-            return;
-        }
-        wait_ms = ASK_EVERY_MS;
-    }
+    while (fstat(marker, &file) == 0 && file.st_nlink > 0 &&
+           await_monitor(monitor, changes, file.st_size > 0))
+        (void)!read(changes, events, sizeof events);
 }
 
 int lost_monitor_main(void)
 {
-    struct monitor monitor;
+    struct monitor monitor = {.interval_ms = 0};
     int marker = identify(&monitor)
                      ? open(monitor.marker, O_RDONLY | O_NOFOLLOW | O_CLOEXEC)
                      : -1;
@@ -137,15 +205,28 @@ static void remove_markers(const struct monitor *monitor)
     rmdir(monitor->dir);
 }
 
-static void touch_marker(const struct monitor *monitor, bool creates)
+/* Only a change of the role cancels a failed monitor ahead of the recovery. */
+static bool has_failed(const struct monitor *monitor, int code)
 {
+    return monitor->interval_ms > 0 && monitor->node_id[0] != '\0' &&
+           ocf_meta("promoted_max", 0) > 0 && code != OCF_RUNNING_PROMOTED &&
+           code != OCF_SUCCESS;
+}
+
+static void touch_marker(const struct monitor *monitor, int code)
+{
+    const bool degraded = code == OCF_DEGRADED || code == OCF_DEGRADED_PROMOTED;
+    const bool failed = !degraded && has_failed(monitor, code);
+    const bool creates = degraded || failed;
+
     if (creates)
         mkdir(monitor->dir, 0700);
     int marker =
         open(monitor->marker,
-             O_RDONLY | O_NOFOLLOW | O_CLOEXEC | (creates ? O_CREAT : 0), 0600);
+             O_WRONLY | O_NOFOLLOW | O_CLOEXEC | (creates ? O_CREAT : 0), 0600);
     if (marker < 0)
         return;
+    (void)!ftruncate(marker, failed);
     futimens(marker, NULL);
     bool watched = flock(marker, LOCK_EX | LOCK_NB) != 0;
     close(marker);
@@ -155,13 +236,12 @@ static void touch_marker(const struct monitor *monitor, bool creates)
 
 void lost_monitor_note(const char *action, int code)
 {
-    struct monitor monitor;
+    struct monitor monitor = {.interval_ms = 0};
 
     if (!identify(&monitor))
         return;
     if (first_monitor_follows(action))
         remove_markers(&monitor);
     else if (strcmp(action, "monitor") == 0)
-        touch_marker(&monitor,
-                     code == OCF_DEGRADED || code == OCF_DEGRADED_PROMOTED);
+        touch_marker(&monitor, code);
 }
