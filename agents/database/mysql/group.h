@@ -7,4 +7,7 @@
 /* False if the replica group does not answer within two seconds. Sets no reason. */
 bool mysql_group_read(const struct database *database, struct record *record);
 
+/* Whether the local replica knows that none runs on that node. */
+bool mysql_group_misses(const struct database *database, const char *node);
+
 #endif

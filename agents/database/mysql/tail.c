@@ -19,6 +19,7 @@
 #include "agents/database/mysql/log_files.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/user.h"
+#include "agents/database/rules/needed.h"
 #include "agents/database/support/budget.h"
 #include "agents/database/support/durable.h"
 #include "agents/database/support/incident.h"
@@ -202,6 +203,26 @@ int mysql_tail_must_wait(const struct database *database,
                : 0;
 }
 
+/* A successor cannot open without this node while too many members are offline or have lost writes. */
+static bool is_being_replaced(const struct database *database,
+                              const struct record *record)
+{
+    unsigned missing = 0;
+
+    if (!record_is_primary(record, database->self) || !record->ending ||
+        *record_successor(record) == '\0')
+        return false;
+    for (size_t i = 0; i < record->count; i++) {
+        const struct record_node *node = &record->nodes[i];
+
+        missing += node->member && !needed_is_conclusive(record, node) &&
+                   node->received.count == 0 &&
+                   (record_is_final(record, node) ||
+                    mysql_group_misses(database, node->name));
+    }
+    return missing < record->acks;
+}
+
 /* Crash recovery commits the tail. So it waits a little for the group's election, and for a successor
  * that is about to open. Not for long: that one may need this node. */
 static bool await_record(const struct database *database, struct record *record)
@@ -211,8 +232,7 @@ static bool await_record(const struct database *database, struct record *record)
     bool known;
 
     while ((!(known = mysql_group_read(database, record)) ||
-            (record_is_primary(record, database->self) && record->ending &&
-             *record_successor(record) != '\0')) &&
+            is_being_replaced(database, record)) &&
            ocf_now_ms() < until_ms)
         poll(NULL, 0, PAUSE_MS);
     return known;
