@@ -1,5 +1,6 @@
 #include "agents/database/flow/record_store.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
@@ -91,8 +92,9 @@ static bool answers_reads(const struct record_store_conn *store, uint64_t ms)
     return answers;
 }
 
-static bool status_has(const struct record_store_conn *store, const char *line,
-                       uint64_t ms)
+/* The caller frees it. NULL: no answer. */
+static struct redisReply *ask_status(const struct record_store_conn *store,
+                                     uint64_t ms)
 {
     static const char *const argv[] = {"HOTWARM", "STATUS"};
     char path[RECORD_STORE_PATH_BYTES];
@@ -100,16 +102,49 @@ static bool status_has(const struct record_store_conn *store, const char *line,
 
     snprintf(path, sizeof path, "%s/%s.ctl", paths_run_dir(), store->group);
     ctl_ask(path, soon_ms(store, ms), 2, argv, &reply);
+    return reply;
+}
+
+static bool status_has(const struct record_store_conn *store, const char *line,
+                       uint64_t ms)
+{
+    struct redisReply *reply = ask_status(store, ms);
     const bool has = strstr(record_store_text(reply), line) != NULL;
 
     freeReplyObject(reply);
     return has;
 }
 
+static size_t count_nodes(const char *status, const char *line)
+{
+    const char *at = strstr(status, line);
+    size_t count = 0;
+
+    for (; at != NULL && *at != '\r' && *at != '\0'; at++)
+        count +=
+            isdigit((unsigned char)at[0]) && !isdigit((unsigned char)at[1]);
+    return count;
+}
+
+/* Pacemaker may start the missing replicas only after this action. One of two voters may be about to
+ * continue alone. */
+static bool lacks_majority(const struct record_store_conn *store)
+{
+    struct redisReply *reply = ask_status(store, RETEST_MS);
+    const char *status = record_store_text(reply);
+    const size_t voters = count_nodes(status, "\nvoters:");
+    const bool lacks = strstr(status, "\nquorate:0") != NULL ||
+                       (!awaits_election && voters > 2 &&
+                        2 * count_nodes(status, "\nonline:") <= voters);
+
+    freeReplyObject(reply);
+    return lacks;
+}
+
 static bool is_worth_waiting(const struct record_store_conn *store,
                              uint64_t sent_ms)
 {
-    if (status_has(store, "\nquorate:0", RETEST_MS))
+    if (lacks_majority(store))
         return answers_reads(store, DOUBT_MS);
     if (answers_reads(store, RECORD_STORE_PROMPT_MS - DOUBT_MS))
         return true;
