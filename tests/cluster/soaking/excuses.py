@@ -21,6 +21,7 @@ class Situation:
         self.kind, self.servers = kind, set(self.nodes[:servers])
         self.faults, self.broken_pairs, self.recovering, self.fenceable = set(), set(), set(), set()
         self.record, self.members, self.failed_once = {}, set(), set()
+        self.rebooted, self.doubtful = set(), set()
 
     def end(self, node=None, *names):
         self.faults = {fault for fault in self.faults if node not in (None, fault[0]) or names and fault[1] not in names}
@@ -73,10 +74,12 @@ class Situation:
             case "POWER", [node, "off"]:
                 self.end(node, *({name for _, name in self.faults} - {"cut", "loss", "oneway", "standby"}), "off")
                 self.faults.add((node, "off"))
+                self.rebooted.add(node)
                 self.recovering.discard(node)
             case "RECORD", _:
                 self.record = dict(line.split()[:2] for line in text.split(" | "))
                 self.members = set(re.findall(r"node (\S+) \d+ member(?!\S*closed)", text))
+                self.doubtful = set(re.findall(r"node (\S+) \d+ member\S*(?:lossy|doubtful)", text))
             case _ if JOINED.search(text):
                 self.end(who, "off", "kill corosync")
             case _ if "state: the daemon has ended" in text:
@@ -104,6 +107,7 @@ class Situation:
             not self.has_majority()
             or len(self.servers - failed) < (2 if waits_for_standby else 1)
             or primary in self.having(NO_SERVER - {"standby"}) and (self.record.get("acks") == "0" or self.members & failed - {primary})
+            or primary in self.having({"off"}) and self.kind != "pgsql" and self.rebooted & self.doubtful
             or primary in self.having(NO_SERVER | {"kill server"}) and self.having({"maintenance"})
             or primary in self.having(STUCK) and int(self.record.get("stalls", 0)) >= 3 and "ahead" not in self.record
             or primary in self.having({"stall"}) and not self.is_leased()
