@@ -60,6 +60,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/common/names.c agents/common/names.h \
 	agents/common/netns.c agents/common/netns.h \
 	agents/common/nodes.c agents/common/nodes.h \
+	agents/common/order_listener.c agents/common/order_listener.h \
 	agents/common/paths.h \
 	agents/common/probe_history.c agents/common/probe_history.h \
 	agents/common/program.c agents/common/program.h \
@@ -72,6 +73,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/support/copy_job.c agents/database/support/copy_job.h \
 	agents/database/support/last_error.c agents/database/support/last_error.h \
 	agents/database/support/old_data.c agents/database/support/old_data.h \
+	agents/database/support/order_step.c agents/database/support/order_step.h \
 	agents/database/support/smallfile.c agents/database/support/smallfile.h \
 	agents/database/support/startup.c agents/database/support/startup.h \
 	agents/database/support/cluster_secret.c agents/database/support/cluster_secret.h \

@@ -8,6 +8,13 @@ tests_ocf_replica_agent_LDADD = $(agent_libs)
 tests_ocf_standin_LDADD =
 tests_ocf_test_ctl_LDADD = $(unit_agents)
 
+# --- tests/tool: both ends of an order, with such paths.
+check_PROGRAMS += tests/tool/hotwarm-order tests/tool/give-order
+tests_tool_hotwarm_order_SOURCES = tools/order/hotwarm_order.c tests/ocf/paths.c
+tests_tool_hotwarm_order_LDADD = $(tool_libs)
+tests_tool_give_order_SOURCES = tests/tool/give_order.c tests/ocf/paths.c
+tests_tool_give_order_LDADD = $(tool_libs)
+
 # --- tests/database: what becomes of databases on nodes that fail anywhere; and faults
 # planted in that, which the model must find.
 check_PROGRAMS += tests/database/model

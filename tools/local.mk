@@ -90,6 +90,7 @@ libadmin_a_SOURCES = \
 	tools/facts/systemd.c tools/facts/systemd.h \
 	tools/facts/stalls.c \
 	tools/facts/stalls.h \
+	tools/facts/unfinished.c tools/facts/unfinished.h \
 	tools/facts/versions.c \
 	tools/facts/versions.h \
 	tools/facts/wording.c tools/facts/wording.h \
@@ -112,6 +113,8 @@ libadmin_a_SOURCES = \
 	tools/metrics/sandbox.c tools/metrics/sandbox.h \
 	tools/metrics/timeline.c tools/metrics/timeline.h \
 	tools/metrics/web.c tools/metrics/web.h \
+	tools/order/order.c tools/order/order.h \
+	tools/order/order_wire.c tools/order/order_wire.h \
 	tools/output/findings.c tools/output/findings.h \
 	tools/output/report.c tools/output/report.h \
 	tools/output/text.c tools/output/text.h \
@@ -120,7 +123,7 @@ libadmin_a_SOURCES = \
 libadmin_a_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS) $(alert_cppflags) \
 	-DHOTWARM_DAEMON='"$(sbindir)/hotwarmd"'
 tool_libs = libadmin.a librecord.a libpaths.a $(ocf_libs) $(places_libs) $(tcp_libs) $(event_libs) \
-	libarchive.a $(pure_libs) libusage.a $(JANSSON_LIBS) $(XML_LIBS) -lm
+	libarchive.a $(pure_libs) libusage.a $(JANSSON_LIBS) $(XML_LIBS) $(CRYPTO_LIBS) -lm
 
 # hotwarm metrics, and the page that it serves.
 tool_libs += $(MICROHTTPD_LIBS) $(SECCOMP_LIBS)
@@ -140,6 +143,12 @@ pkglibexec_PROGRAMS += hotwarm-http
 hotwarm_http_SOURCES = tools/http/hotwarm_http.c
 hotwarm_http_LDADD = $(tool_libs)
 hotwarm_http_LDFLAGS = $(AM_LDFLAGS) -Wl,--as-needed
+
+# A node's part of an order.
+pkglibexec_PROGRAMS += hotwarm-order
+hotwarm_order_SOURCES = tools/order/hotwarm_order.c
+hotwarm_order_LDADD = $(tool_libs)
+hotwarm_order_LDFLAGS = $(AM_LDFLAGS) -Wl,--as-needed
 
 # Pacemaker's alert agent.
 pkglibexec_PROGRAMS += hotwarm-alert

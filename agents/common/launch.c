@@ -48,19 +48,22 @@ static void set_environment(uid_t uid)
     setenv("HOME", user->pw_dir, 1);
 }
 
+bool launch_become_user(uid_t uid)
+{
+    set_environment(uid);
+    return leave_terminal() && chdir("/") == 0 && as_user_become(uid) == 0;
+}
+
 /* Descriptors above 2 that we did not open may lack close-on-exec. */
 static void execute(char *const *argv, const uid_t *uid, int output, int errors,
                     int report)
 {
     int null = open("/dev/null", O_RDWR);
 
-    if (uid != NULL)
-        set_environment(*uid);
     if (null >= 0 && dup2(errors, STDERR_FILENO) >= 0 &&
         dup2(null, STDIN_FILENO) >= 0 &&
         dup2(output >= 0 ? output : null, STDOUT_FILENO) >= 0 &&
-        (uid == NULL ||
-         (leave_terminal() && chdir("/") == 0 && as_user_become(*uid) == 0)) &&
+        (uid == NULL || launch_become_user(*uid)) &&
         (report = dup2(report, REPORT_FD)) >= 0 &&
         fcntl(report, F_SETFD, FD_CLOEXEC) == 0 &&
         syscall(SYS_close_range, REPORT_FD + 1, ~0U, 0) == 0)

@@ -58,6 +58,9 @@ int launch_run(const struct ocf *ocf, char *const *argv);
 int launch_start_as(struct launch *launch, char *const *argv, uid_t uid,
                     int output);
 
+/* The same change, for a child process of the caller. */
+bool launch_become_user(uid_t uid);
+
 /* launch_run in the same way. */
 int launch_run_as(const struct ocf *ocf, char *const *argv, uid_t uid);
 

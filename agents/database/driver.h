@@ -64,6 +64,7 @@ struct details;
 struct handback_driver;
 struct inspection;
 struct inventory;
+struct order_step;
 struct retention;
 struct routes;
 
@@ -304,6 +305,8 @@ struct unit;
 struct database_kind {
     const struct driver *driver;
     const struct handback_driver *handback; /* for hotwarm leave */
+    /* Tables of steps (support/order_step.h), then NULL. May be NULL. */
+    const struct order_step *const *orders;
 
     /* How to install the server, if no version of it is installed and no parameter names
      * its executable; else NULL. Such a node cannot have the database. Sets no reason. */

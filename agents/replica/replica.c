@@ -15,6 +15,7 @@
 #include "agents/common/forgotten_role.h"
 #include "agents/common/instance.h"
 #include "agents/common/launch.h"
+#include "agents/common/order_listener.h"
 #include "agents/common/paths.h"
 #include "agents/replica/arguments.h"
 #include "agents/replica/preferred.h"
@@ -357,6 +358,7 @@ static int replica_monitor(struct ocf *ocf)
     }
     if (replaced && ocf_role(ocf) != OCF_ROLE_PROMOTED)
         demoted_already(ocf, &instance);
+    order_listener_tend(ocf_text(ocf, REPLICA_GROUP));
     if (code == OCF_SUCCESS || code == OCF_RUNNING_PROMOTED)
         code = keep_up(ocf, &instance, code);
     return code;

@@ -65,6 +65,8 @@ const char *paths_libexec(const char *name)
 {
     char variable[64];
 
+    if (strcmp(name, "agent") == 0)
+        return from("TEST_AGENT");
     snprintf(variable, sizeof variable, "TEST%s", strchr(name, '-'));
     for (char *each = variable; *each != '\0'; each++)
         *each = *each == '-' ? '_' : (char)toupper((unsigned char)*each);

@@ -10,6 +10,7 @@
 #include "tools/facts/lost_slots.h"
 #include "tools/facts/reports.h"
 #include "tools/facts/retained.h"
+#include "tools/facts/unfinished.h"
 #include "tools/facts/versions.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
@@ -126,6 +127,7 @@ static void print_members(const json_t *result)
     retained_print(result);
     reports_print_kept(result);
     lost_slots_print(result, "! ");
+    unfinished_print(result);
     if (tree_count(result, "members", "pending_restart") > 0)
         text_plain("To apply the settings, type: hotwarm restart %s",
                    tree_get_text(result, "name"));

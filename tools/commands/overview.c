@@ -14,6 +14,7 @@
 #include "tools/facts/fast.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/lost_slots.h"
+#include "tools/facts/unfinished.h"
 #include "tools/facts/versions.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
@@ -283,6 +284,7 @@ static void print_faults(const json_t *result)
         puts("This ends by itself, unless an error is shown.");
     TREE_EACH (row, result, "resources") {
         lost_slots_print(row, "! ");
+        unfinished_print(row);
         if (tree_count(row, "members", "pending_restart") > 0)
             text_plain(
                 "Settings of %s wait for a restart: see hotwarm status %s",

@@ -199,5 +199,9 @@ void doctor_health(json_t *result, const struct group *group)
     }
     retained_add_findings(result, group->name, group->tree);
     lost_slots_add_finding(result, group->tree);
+    if (tree_has(group->tree, "order_command"))
+        findings_add(result, DOCTOR_UNFINISHED, group->name,
+                     tree_get_text(group->tree, "order"),
+                     tree_get_text(group->tree, "order_command"));
     versions_add_findings(result, group->tree);
 }

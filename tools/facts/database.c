@@ -20,6 +20,7 @@
 #include "tools/facts/reports.h"
 #include "tools/facts/sites.h"
 #include "tools/facts/stalls.h"
+#include "tools/facts/unfinished.h"
 #include "tools/facts/wording.h"
 
 /* One failure is usual when a donor is lost, or a rewind or copy_command gives way to a copy. */
@@ -741,5 +742,6 @@ void database_amend(struct group *group, const char *run_dir)
     group->details = json_object();
     reports_take(group, view.reply);
     lost_slots_take(group, run_dir);
+    unfinished_take(group, run_dir);
     freeReplyObject(view.reply);
 }

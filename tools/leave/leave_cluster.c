@@ -6,7 +6,6 @@
 #include <string.h>
 #include <sys/random.h>
 
-#include "agents/database/flow/record_store.h"
 #include "agents/database/handback/handback_order.h"
 #include "tools/facts/defects.h"
 #include "tools/facts/diagnose.h"
@@ -16,17 +15,18 @@
 #include "tools/facts/run.h"
 #include "tools/facts/sites.h"
 #include "tools/leave/leave_cib.h"
+#include "tools/order/order.h"
 #include "tools/output/findings.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
 
-enum { GROUP_MS = 5000, PAUSE_MS = 200, CHECK_S = 90 };
+enum { PAUSE_MS = 200, CHECK_S = 90 };
 
 struct leave {
     const struct leave_plan *plan;
     const json_t *resource;
     json_t *result;
-    struct record_store_conn store;
+    struct order shared;
     struct buf order;
 };
 
@@ -34,12 +34,12 @@ struct leave {
 
 static struct record_store_conn *store_of(struct leave *leave)
 {
-    leave->store.deadline_ms = ocf_now_ms() + GROUP_MS;
-    return &leave->store;
+    return order_store(&leave->shared);
 }
 
 #define ANSWER_KEY(leave, member)                                              \
-    GROUP_KEY(&(leave)->store, HANDBACK_KEY, tree_get_text(member, "node"))
+    GROUP_KEY(&(leave)->shared.store, HANDBACK_KEY,                            \
+              tree_get_text(member, "node"))
 
 static void compose_order(struct leave *leave, const char *service)
 {
@@ -148,7 +148,7 @@ static void ask_agents(struct leave *leave)
     const uint64_t wait_s =
         leave->plan->timeout_s < CHECK_S ? leave->plan->timeout_s : CHECK_S;
     const uint64_t until_ms = ocf_now_ms() + wait_s * 1000;
-    const char *key = GROUP_KEY(&leave->store, HANDBACK_CHECK_KEY, NULL);
+    const char *key = GROUP_KEY(&leave->shared.store, HANDBACK_CHECK_KEY, NULL);
 
     GROUP_QUERY(store_of(leave), "SET", key, buf_text(&leave->order), "EX",
                 RULES_NUMBER(wait_s));
@@ -315,7 +315,8 @@ static int delete_keys(struct leave *leave, bool answers)
                                    json_string_value(key)) != NULL;
     json_decref(keys);
     return good ? COMMAND_GOOD
-                : report_failure(COMMAND_UNDECIDED, "%s", leave->store.why);
+                : report_failure(COMMAND_UNDECIDED, "%s",
+                                 leave->shared.store.why);
 }
 
 static int delete_resource(struct leave *leave)
@@ -341,8 +342,16 @@ static int carry_out(struct leave *leave)
 {
     const json_t *primary = tree_item(leave->result, "members", 0);
     const char *name = leave->plan->name;
-    int code = change_cib(leave, LEAVE_CIB_HOLD, buf_text(&leave->order));
+    const uint64_t until_ms = ocf_now_ms() + leave->plan->timeout_s * 1000;
+    int code;
 
+    /* After a boot, the replica group may still be starting. */
+    do
+        code = order_hold(&leave->shared);
+    while (code == COMMAND_UNDECIDED && ocf_now_ms() < until_ms);
+    if (code != COMMAND_GOOD)
+        return code;
+    code = change_cib(leave, LEAVE_CIB_HOLD, buf_text(&leave->order));
     TREE_EACH (member, leave->result, "members") {
         const char *node = tree_get_text(member, "node");
 
@@ -375,27 +384,35 @@ static int carry_out(struct leave *leave)
                           name);
 }
 
+static int plan_and_run(struct leave *leave)
+{
+    const char *order = cluster_parameter(leave->resource, HANDBACK_PARAMETER);
+    const bool continues = *order != '\0';
+    int code = COMMAND_GOOD;
+
+    if (continues)
+        take_order(leave, order);
+    else
+        make_order(leave);
+    if (!leave_plan_is_refused(leave->plan))
+        code = describe(leave, continues);
+    if (code == COMMAND_GOOD &&
+        leave_plan_present(leave->plan, !continues, &code))
+        code = carry_out(leave);
+    return code;
+}
+
+/* The plan explains a replica group that does not answer. */
 int leave_cluster(const struct leave_plan *plan, const json_t *resource)
 {
     struct leave leave = {
         .plan = plan, .resource = resource, .result = plan->result};
-    const char *group = cluster_parameter(resource, "replica_group");
-    const char *order = cluster_parameter(resource, HANDBACK_PARAMETER);
-    const bool continues = *order != '\0';
-    int code = COMMAND_GOOD;
 
-    record_store_open(&leave.store, group, plan->name, 0);
-    snprintf(leave.store.path, sizeof leave.store.path, "%s/%s.sock",
-             plan->call->run_dir, group);
-    if (continues)
-        take_order(&leave, order);
-    else
-        make_order(&leave);
-    if (!leave_plan_is_refused(plan))
-        code = describe(&leave, continues);
-    if (code == COMMAND_GOOD && leave_plan_present(plan, !continues, &code))
-        code = carry_out(&leave);
-    record_store_close(&leave.store);
+    order_open(&leave.shared, plan->call, plan->cluster, resource, "leave");
+    int code = order_check(&leave.shared);
+    if (code == COMMAND_GOOD)
+        code = plan_and_run(&leave);
+    order_close(&leave.shared);
     buf_free(&leave.order);
     return code;
 }

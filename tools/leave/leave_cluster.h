@@ -3,6 +3,8 @@
  * WHAT
  *   It gives the agents an order (agents/database/handback/handback_order.h), waits for their answers, and
  *   deletes the resource. If the resource has an order already, it continues with that one.
+ *   It holds the database as every order does (tools/order/order.h). But its steps begin in probes, so that
+ *   they continue after a boot without the command, and on nodes with an older hotwarm.
  *
  * INVARIANTS (tests/cluster/lib/packages-leave)
  *   The order is withdrawn only after the primary has declined it.

@@ -7,6 +7,7 @@
 #include "agents/common/followers.h"
 #include "agents/common/forgotten_role.h"
 #include "agents/common/instance.h"
+#include "agents/common/order_listener.h"
 #include "agents/common/paths.h"
 #include "agents/database/actions/checkup.h"
 #include "agents/database/actions/demotion.h"
@@ -28,6 +29,7 @@
 #include "agents/database/report/pulse.h"
 #include "agents/database/routing/http_check.h"
 #include "agents/database/routing/role_command.h"
+#include "agents/database/support/order_step.h"
 #include "agents/database/support/process.h"
 #include "agents/database/support/unit.h"
 #include "agents/vip/keeper.h"
@@ -242,6 +244,8 @@ static int run_monitor(struct ocf *ocf)
 
     if (handback_intercepts(ocf))
         return handback_stand_by(ocf);
+    if (ocf_good(ocf, DATABASE_GROUP))
+        order_listener_want(ocf_text(ocf, DATABASE_GROUP));
     leaving_review(ocf);
     if (!turn_await(ocf, TURN_ROUTINE)) {
         if (is_in_hand(ocf, &program))
@@ -254,6 +258,20 @@ static int run_monitor(struct ocf *ocf)
         tend_residents(ocf, false);
         unit_tend(ocf);
     }
+    return code;
+}
+
+static int run_order(struct ocf *ocf)
+{
+    struct action action;
+
+    action_begin(&action, ocf);
+    const int code = order_step_perform(
+        (struct order_call){.ocf = ocf,
+                            .database = &action.database,
+                            .context = action.failover.driver_context,
+                            .action = &action});
+    action_end(&action);
     return code;
 }
 
@@ -295,6 +313,7 @@ const struct ocf_action database_actions[DATABASE_ACTIONS] = {
      .strict = true,
      .internal = true,
      .timeout_s = 600},
+    {.name = "order", .run = run_order, .internal = true, .timeout_s = 600},
     {.name = "assess", .run = step_assess, .internal = true, .timeout_s = 30},
     {.name = "http-check",
      .run = http_source_run,

@@ -61,6 +61,12 @@
 /* `hotwarm leave`, during its check; handback_node, until that command ends (handback_order.h). */
 #define HANDBACK_CHECK_KEY "hotwarm:leave-check:%s"
 #define HANDBACK_KEY "hotwarm:leave:%s:%s"
+/* tools/order/order_wire.h: an unfinished order; the command that works on it, for 15 s; the answer to
+ * the request with that id, for ten minutes. The channel takes only a node. */
+#define ORDER_KEY "hotwarm:order:%s"
+#define ORDER_HOLDER_KEY "hotwarm:order-holder:%s"
+#define ORDER_ANSWER_KEY "hotwarm:order-answer:%s:%s"
+#define ORDER_CHANNEL "hotwarm:orders:%s"
 /* mysql/lockout: the addresses from which that node replicates. */
 #define ADDRESSES_KEY "hotwarm:addresses:%s:%s"
 /* pgsql/slot_list. A slot is in the second until its loss is acknowledged. */

@@ -214,8 +214,13 @@ static void name_unit(const struct ocf *ocf, struct unit *unit)
              ocf_text(ocf, PGSQL_PGDBA), paths.data);
 }
 
+static const struct order_step *const orders[] = {
+    NULL,
+};
+
 static const struct database_kind kind = {.driver = &pgsql_driver,
                                           .handback = &pgsql_handback,
+                                          .orders = orders,
                                           .missing_package = missing_package,
                                           .port = port,
                                           .check = check,
