@@ -31,6 +31,12 @@ dist_monitoring_DATA = \
 	packaging/monitoring/grafana.json
 monitoringdir = $(pkgdatadir)/monitoring
 
+# make html
+html-local:
+	$(srcdir)/packaging/manual/build html
+clean-local:
+	rm -rf html
+
 dist-hook: dist-folders
 	$(srcdir)/packaging/version >$(distdir)/.version
 
@@ -41,6 +47,7 @@ EXTRA_DIST += \
 	packaging/containers \
 	packaging/deb \
 	packaging/debian \
+	packaging/manual \
 	packaging/rpm \
 	packaging/selinux \
 	packaging/tree \
