@@ -370,6 +370,21 @@ static unsigned kill_server(int fd)
     return hit;
 }
 
+bool instance_kill_hung(const struct instance *instance, uint64_t ms)
+{
+    enum { ROUND_MS = 250 };
+    bool hangs = true;
+    int fd;
+
+    if (!say(instance, "status\n", &fd) || fd < 0)
+        return false;
+    for (uint64_t i = 0; hangs && i < ms / ROUND_MS; i++)
+        hangs = !supervisor_gone(fd, ROUND_MS);
+    hangs = hangs && kill_server(fd) > 0;
+    close(fd);
+    return hangs;
+}
+
 bool instance_stop(const struct instance *instance, uint64_t kill_ms,
                    uint64_t deadline_ms, bool *killed,
                    char why[INSTANCE_WHY_MAX])

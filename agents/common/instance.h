@@ -110,6 +110,10 @@ void instance_stalls(const struct instance *instance, struct stall *stall);
 void instance_group_stalls(const char *run_dir, const char *group,
                            struct stall *stall);
 
+/* Kills a supervisor that leaves a question unanswered for `ms`, and so its daemon. A pause of the whole
+ * node does not count. True: it was killed. */
+bool instance_kill_hung(const struct instance *instance, uint64_t ms);
+
 /* Ends it: asks the supervisor; kills what is left at `kill_ms`. True once
  * nothing runs; *killed tells whether force was needed. On false, `why`. */
 bool instance_stop(const struct instance *instance, uint64_t kill_ms,

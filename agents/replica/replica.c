@@ -30,6 +30,7 @@ enum {
     WHY_MS = 1000,   /* kept back to ask why a promotion did not happen */
     SCORE_MS = 3000, /* for Pacemaker to take a score */
     ROUND_MS = 3000, /* of a promotion, between looks at who is online */
+    HUNG_MS = 7000,  /* without an answer of the supervisor */
     ASK_MS = 500     /* for the supervisor to answer */
 };
 
@@ -318,17 +319,39 @@ static bool is_hot(const struct ocf *ocf)
     return strcmp(ocf_text(ocf, REPLICA_MODE), "hot") == 0;
 }
 
-/* Does for a killed supervisor what that does for its daemon (supervise/life.h). One that has ended
- * by itself cannot be recalled. True: it runs again. */
+/* A supervisor that has ended by itself cannot be recalled. */
+static bool may_revive(const struct ocf *ocf, struct instance *wanted)
+{
+    struct instance started;
+
+    return !ocf_is_probe(ocf) && ocf_role(ocf) == OCF_ROLE_PROMOTED &&
+           !has_typo(ocf) && is_hot(ocf) && find_instance(ocf, wanted) &&
+           instance_recall(&started, paths_run_dir(), ocf_instance(ocf)) &&
+           strcmp(started.control, wanted->control) == 0 &&
+           strcmp(started.lock, wanted->lock) == 0;
+}
+
+/* It would replace no daemon, and pass on no score. Only with time left to start another one. */
+static void end_hung_supervisor(const struct ocf *ocf)
+{
+    struct instance instance;
+
+    if (ocf_part_ms(ocf, 1, 2) < ocf_now_ms() + HUNG_MS ||
+        !may_revive(ocf, &instance) || !instance_kill_hung(&instance, HUNG_MS))
+        return;
+    ocf_log(ocf, LOG_WARNING, "hotwarm-supervise hangs: killing it");
+    const uint64_t until_ms = ocf_now_ms() + GONE_MS;
+
+    while (instance_locked(&instance) && ocf_now_ms() < until_ms)
+        poll(NULL, 0, PAUSE_MS);
+}
+
+/* Does for a killed supervisor what that does for its daemon (supervise/life.h). True: it runs again. */
 static bool revive(const struct ocf *ocf)
 {
-    struct instance started, wanted;
+    struct instance wanted;
 
-    if (ocf_is_probe(ocf) || ocf_role(ocf) != OCF_ROLE_PROMOTED ||
-        has_typo(ocf) || !is_hot(ocf) || !find_instance(ocf, &wanted) ||
-        !instance_recall(&started, paths_run_dir(), ocf_instance(ocf)) ||
-        strcmp(started.control, wanted.control) != 0 ||
-        strcmp(started.lock, wanted.lock) != 0)
+    if (!may_revive(ocf, &wanted))
         return false;
     ocf_log(ocf, LOG_WARNING, "hotwarm-supervise has died: starting it again");
     return begin(ocf, &wanted, true) == OCF_SUCCESS;
@@ -345,6 +368,7 @@ static int replica_monitor(struct ocf *ocf)
 
     if (!ocf_good(ocf, REPLICA_GROUP) && !ocf_is_probe(ocf))
         return ocf_refuse(ocf, REPLICA_GROUP);
+    end_hung_supervisor(ocf);
     code = look_closely(ocf, ocf_deadline_ms(ocf), &replaced);
     if (code == OCF_NOT_RUNNING && revive(ocf))
         code = look_closely(ocf, ocf_deadline_ms(ocf), &replaced);
