@@ -133,6 +133,7 @@ static void start_step(struct resident *resident, uint64_t facts)
                                 .has_role = resident->has_role,
                                 .backed = (facts & STEP_BACKED) != 0,
                                 .guarded = (facts & STEP_GUARDED) != 0,
+                                .closed = (facts & STEP_CLOSED) != 0,
                                 .vacant = (facts & STEP_VACANT) != 0};
 }
 

@@ -28,6 +28,7 @@ enum {
     RECORD_MS = 10000,
     OTHERS_MS = 1000,   /* for the other standbys to close */
     EXAMINE_MS = 2000,  /* for a claimant's own server, disks and backlog */
+    BACKING_MS = 1000,  /* for which STEP_BACKED outlasts a lapse */
     TURN_MS = 250,      /* for an action of Pacemaker to end */
     HEALTH_MS = 150000, /* until the next step at least */
     LINGER_MS = 300,    /* for the successor to begin its term */
@@ -394,6 +395,7 @@ static void begin(struct step *step, struct ocf *ocf)
         .wanted = step->order.wanted && *step->guard_trouble == '\0',
         .backed = (step->facts & STEP_BACKED) != 0,
         .guarded = (step->facts & STEP_GUARDED) != 0,
+        .closed = (step->facts & STEP_CLOSED) != 0,
         .vacant = (step->facts & STEP_VACANT) != 0,
         .has_role = role_is_held(ocf),
         .can_serve = can_serve,
@@ -559,6 +561,13 @@ static bool would_hang(const struct step *step)
     return step->lease.guarded && pulse.unfit && pulse.fault != PULSE_LINK;
 }
 
+/* Voters that have restarted meanwhile back no lease yet. Only a new step knows that, and suspends it. */
+static bool is_backing_outdated(const struct step *step, uint64_t waited_ms)
+{
+    return step->lease.closed && step->lease.backed &&
+           step->order.order == FAILOVER_HOLD && waited_ms > BACKING_MS;
+}
+
 /* What must not wait for the turn. */
 static void give_urgent_order(struct step *step, const struct record *record)
 {
@@ -592,7 +601,9 @@ int step_run(struct ocf *ocf)
         action_note_reopening(&step.action, 0);
     if (!would_hang(&step))
         count_alarm(&step, ocf_now_ms() - asked_ms);
-    if (!would_hang(&step) && take_turn(&step, &record)) {
+    if (!would_hang(&step) &&
+        !is_backing_outdated(&step, ocf_now_ms() - asked_ms) &&
+        take_turn(&step, &record)) {
         run_with_turn(&step, &record);
     } else {
         step.order.order = FAILOVER_KEEP;

@@ -262,6 +262,7 @@ struct failover_lease {
     bool wanted;  /* failover=fast, and the filter works */
     bool backed;  /* the other voters could back a successor */
     bool guarded; /* the filter is in place */
+    bool closed;  /* and it admits nobody */
     bool vacant;  /* as this standby has found just now */
 
     /* It took the role as a successor, and its server has not been stopped since. */

@@ -474,8 +474,13 @@ enum failover_result failover_step(struct failover *failover, bool promoted,
                                    const struct failover_lease *lease)
 {
     enum failover_result result = failover_lease_settle(failover, lease);
+    struct record record;
 
     failover->mode.step = lease;
+    /* Clients and standbys wait for that order, which removes the filter. */
+    if (lease->closed && failover_read_record(failover, &record) == 0 &&
+        failover_order(failover, &record, lease) == FAILOVER_PROBE)
+        return result;
     return result == FAILOVER_DONE ? tend_server(failover, promoted, lease)
                                    : result;
 }
