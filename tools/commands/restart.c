@@ -7,10 +7,13 @@
 #include "lib/ocf.h"
 #include "tools/commands/move.h"
 #include "tools/commands/move_check.h"
+#include "tools/commands/restart.h"
 #include "tools/facts/database.h"
 #include "tools/facts/defects.h"
 #include "tools/facts/diagnose.h"
+#include "tools/facts/idle.h"
 #include "tools/facts/reports.h"
+#include "tools/facts/run.h"
 #include "tools/output/findings.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
@@ -43,6 +46,7 @@ struct restart {
     json_t *result;
     const json_t *planned; /* the database's tree when the plan was made */
     uint64_t timeout_s;
+    const struct restart_guide *guide; /* or NULL */
 };
 
 /* ---- obstacles ---- */
@@ -398,13 +402,31 @@ static int run_step(const struct restart *restart, size_t at)
     return code;
 }
 
+/* The primary's restart follows the switchover. */
+static int run_guided(const struct restart *restart, size_t at)
+{
+    const struct restart_guide *guide = restart->guide;
+    const bool switches = tree_is(tree_item(restart->result, "steps", at),
+                                  "action", "switchover");
+    const char *node = tree_get_text(
+        tree_item(restart->result, "steps", at + switches), "node");
+    int code = guide->before(guide->context, node, switches);
+
+    if (code == COMMAND_GOOD)
+        code = run_step(restart, at);
+    if (code == COMMAND_GOOD && !switches)
+        code = guide->after(guide->context, node);
+    return code == RESTART_SKIP ? COMMAND_GOOD : code;
+}
+
 static int run_steps(const struct restart *restart, size_t first)
 {
     int code = COMMAND_GOOD;
 
     for (size_t i = first;
          code == COMMAND_GOOD && i < tree_size(restart->result, "steps"); i++)
-        code = run_step(restart, i);
+        code = restart->guide != NULL && first == 0 ? run_guided(restart, i)
+                                                    : run_step(restart, i);
     return code;
 }
 
@@ -456,6 +478,93 @@ static int run_plan(const struct restart *restart)
                    "All servers of %s are restarted. No constraint is left.",
                    restart->name);
     findings_print(restart->result, leads);
+    return code;
+}
+
+/* ---- for other commands ---- */
+
+static struct restart borrow(const struct call *theirs, struct call *ours,
+                             const json_t *resource)
+{
+    static const struct command command = {.options = options};
+
+    *ours = *theirs;
+    ours->command = &command;
+    memset(ours->given, 0, sizeof ours->given);
+    for (size_t i = 0; i < theirs->command->option_count; i++) {
+        for (size_t own = 0; own < OPTIONS; own++) {
+            if (strcmp(theirs->command->options[i].name, options[own].name) ==
+                0)
+                ours->given[own] = theirs->given[i];
+        }
+    }
+    fflush(stdout);
+    return (struct restart){.call = ours,
+                            .resource = resource,
+                            .name = tree_get_text(resource, "name"),
+                            .result = json_object(),
+                            .timeout_s = command_number(ours, OPTION_TIMEOUT)};
+}
+
+static int refuse(const json_t *result)
+{
+    TREE_EACH (finding, result, "findings") {
+        const char *option =
+            strstr(tree_get_text(finding, "command"), "--without-redundancy");
+
+        if (tree_is(finding, "severity", "error"))
+            command_error("no restart is possible: %s%s%s%s",
+                          tree_get_text(finding, "node"),
+                          tree_has(finding, "node") ? ": " : "",
+                          tree_get_text(finding, "text"),
+                          option != NULL
+                              ? " To accept that, add --without-redundancy."
+                              : "");
+    }
+    return COMMAND_UNSAFE;
+}
+
+int restart_in_turn(const struct call *call, const json_t *resource,
+                    const struct restart_guide *guide)
+{
+    struct call ours;
+    struct restart restart = borrow(call, &ours, resource);
+    struct group group;
+
+    look(&restart, &group);
+    make_plan(&group, &ours, restart.result);
+    restart.planned = group.tree;
+    restart.guide = guide;
+    const size_t planned = tree_size(restart.result, "steps");
+    int code =
+        is_refused(restart.result) ? refuse(restart.result) : COMMAND_GOOD;
+    if (code == COMMAND_GOOD && guide != NULL &&
+        (code = run_steps(&restart, 0)) == COMMAND_GOOD) {
+        find_pending(&restart, false);
+        code = run_steps(&restart, planned);
+    }
+    look_away(&group);
+    json_decref(restart.result);
+    return code;
+}
+
+int restart_standby(const struct call *call, const json_t *resource,
+                    const char *node)
+{
+    text_plain("Restarting the standby on %s.", node);
+    struct call ours;
+    const struct restart restart = borrow(call, &ours, resource);
+    int code = move_stop_once(call, resource, node, restart.timeout_s);
+
+    ours.given[OPTION_ALONE] = "";
+    if (code == COMMAND_GOOD) {
+        run_tool((const char *[]){"crm_resource", "--cleanup", "--resource",
+                                  restart.name, "--node", node, NULL},
+                 restart.timeout_s * 1000, NULL);
+        idle_await(restart.timeout_s * 1000, move_is_interrupted);
+        code = await_order(&restart, node);
+    }
+    json_decref(restart.result);
     return code;
 }
 
