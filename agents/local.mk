@@ -67,6 +67,8 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/common/runfile.c agents/common/runfile.h \
 	agents/database/node/action.c agents/database/node/action.h \
 	agents/database/support/budget.c agents/database/support/budget.h \
+	agents/database/support/config_file.c agents/database/support/config_file.h \
+	agents/database/support/config_step.c agents/database/support/config_step.h \
 	agents/database/support/copy_attempts.c agents/database/support/copy_attempts.h \
 	agents/database/support/copy_cause.c agents/database/support/copy_cause.h \
 	agents/database/support/incident.c agents/database/support/incident.h \

@@ -18,6 +18,7 @@
     F(setup)                                                                   \
     F(switchover)                                                              \
     F(site)                                                                    \
+    F(config)                                                                  \
     F(restart)                                                                 \
     F(adopt)                                                                   \
     F(reinit)                                                                  \

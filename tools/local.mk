@@ -30,7 +30,7 @@ libadmin_a_SOURCES = \
 	tools/commands/reinit.c \
 	tools/commands/remove_voter.c \
 	tools/commands/reset.c \
-	tools/commands/restart.c \
+	tools/commands/restart.c tools/commands/restart.h \
 	tools/commands/restore.c \
 	tools/setup/setup.c \
 	tools/setup/setup_cib.c tools/setup/setup_cib.h \
@@ -48,6 +48,8 @@ libadmin_a_SOURCES = \
 	tools/commands/switchover.c \
 	tools/commands/verify.c \
 	tools/commands/verify_database.c tools/commands/verify_database.h \
+	tools/config/config.c \
+	tools/config/config_change.c tools/config/config_change.h \
 	tools/doctor/doctor.c tools/doctor/doctor.h \
 	tools/doctor/doctor_boot.c \
 	tools/doctor/doctor_corosync.c \
@@ -162,6 +164,7 @@ dist_api_DATA = \
 	schemas/api/adopt.rng \
 	schemas/api/check.rng \
 	schemas/api/cluster.rng \
+	schemas/api/config.rng \
 	schemas/api/database.rng \
 	schemas/api/doctor.rng \
 	schemas/api/explain.rng \

@@ -113,7 +113,7 @@ static int check_count(const struct command *command, int count)
             most++;
         }
     }
-    if (count >= least && count <= most)
+    if (count >= least && (count <= most || strstr(words, "...") != NULL))
         return COMMAND_GOOD;
     command_error("too %s words for the command '%s'; usage: hotwarm %s %s",
                   count < least ? "few" : "many", command->name, command->name,

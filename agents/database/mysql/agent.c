@@ -12,6 +12,7 @@
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/pulse.h"
+#include "agents/database/mysql/reconfigure.h"
 #include "agents/database/mysql/session.h"
 #include "agents/database/mysql/shutdown.h"
 #include "agents/database/mysql/start.h"
@@ -129,9 +130,13 @@ static int set_aside(void *context)
     return code == OCF_SUCCESS ? mysql_copy_set_aside(session->ocf) : code;
 }
 
+static const struct order_step *const orders[] = {mysql_reconfigure_steps,
+                                                  NULL};
+
 static const struct database_kind kind = {
     .driver = &mysql_driver,
     .handback = &mysql_handback,
+    .orders = orders,
     .missing_package = missing_package,
     .check = mysql_start_check,
     .port = port,

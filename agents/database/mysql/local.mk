@@ -58,6 +58,7 @@ driver_sources += \
 	agents/database/mysql/relay_log.c agents/database/mysql/relay_log.h \
 	agents/database/mysql/disk_space.c agents/database/mysql/disk_space.h \
 	agents/database/mysql/retention.c agents/database/mysql/retention.h \
+	agents/database/mysql/reconfigure.c agents/database/mysql/reconfigure.h \
 	agents/database/mysql/session.c agents/database/mysql/session.h \
 	agents/database/mysql/shutdown.c agents/database/mysql/shutdown.h \
 	agents/database/mysql/kept_writes.c agents/database/mysql/kept_writes.h \

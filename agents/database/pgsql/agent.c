@@ -21,6 +21,7 @@
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/pulse.h"
 #include "agents/database/pgsql/rebuild.h"
+#include "agents/database/pgsql/reconfigure.h"
 #include "agents/database/pgsql/session.h"
 #include "agents/database/pgsql/shutdown.h"
 #include "agents/database/pgsql/slots.h"
@@ -215,6 +216,7 @@ static void name_unit(const struct ocf *ocf, struct unit *unit)
 }
 
 static const struct order_step *const orders[] = {
+    pgsql_reconfigure_steps,
     NULL,
 };
 

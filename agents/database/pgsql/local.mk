@@ -44,6 +44,7 @@ driver_sources += \
 	agents/database/pgsql/rewind.c agents/database/pgsql/rewind.h \
 	agents/database/pgsql/script.c agents/database/pgsql/script.h \
 	agents/database/pgsql/retention.c agents/database/pgsql/retention.h \
+	agents/database/pgsql/reconfigure.c agents/database/pgsql/reconfigure.h \
 	agents/database/pgsql/session.c agents/database/pgsql/session.h \
 	agents/database/pgsql/shutdown.c agents/database/pgsql/shutdown.h \
 	agents/database/pgsql/slot_copies.c agents/database/pgsql/slot_copies.h \

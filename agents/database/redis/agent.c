@@ -18,6 +18,7 @@
 #include "agents/database/redis/param.h"
 #include "agents/database/redis/paths.h"
 #include "agents/database/redis/pulse.h"
+#include "agents/database/redis/reconfigure.h"
 #include "agents/database/redis/session.h"
 #include "agents/database/redis/start.h"
 #include "agents/database/redis/status.h"
@@ -106,8 +107,12 @@ static const char *clash(const struct ocf *ocf, size_t *param)
                : pooler_clash(ocf, param);
 }
 
+static const struct order_step *const orders[] = {redis_reconfigure_steps,
+                                                  NULL};
+
 static const struct database_kind kind = {.driver = &redis_driver,
                                           .handback = &redis_handback,
+                                          .orders = orders,
                                           .missing_package = missing_package,
                                           .port = port,
                                           .answers = redis_session_answers,

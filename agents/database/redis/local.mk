@@ -31,6 +31,7 @@ driver_sources += \
 	agents/database/redis/replication.c agents/database/redis/replication.h \
 	agents/database/redis/restart.c agents/database/redis/restart.h \
 	agents/database/redis/resync.c agents/database/redis/resync.h \
+	agents/database/redis/reconfigure.c agents/database/redis/reconfigure.h \
 	agents/database/redis/session.c agents/database/redis/session.h \
 	agents/database/redis/start.c agents/database/redis/start.h \
 	agents/database/redis/status.c agents/database/redis/status.h \

@@ -10,6 +10,7 @@
 
 #include "agents/common/program.h"
 #include "agents/database/support/cluster_secret.h"
+#include "agents/database/support/run_dir.h"
 #include "agents/database/support/smallfile.h"
 #include "lib/mem.h"
 
@@ -230,6 +231,34 @@ static void find_pending(struct settings *settings, const char *started)
     }
 }
 
+void settings_note_applied(const struct ocf *ocf, const char *name)
+{
+    char line[NAME_BYTES + 24];
+
+    snprintf(line, sizeof line, "%.*s applied\n", NAME_BYTES, name);
+    smallfile_append(run_dir_of(ocf), started_file, line);
+}
+
+/* Such a setting counts as if the server had started with it. */
+static void take_applied(struct settings *settings, const char *started,
+                         struct buf *text)
+{
+    char name[NAME_BYTES], mark[NAME_BYTES + 24];
+
+    for (const char *at = started, *end; (end = strchr(at, '\n')) != NULL;
+         at = end + 1) {
+        snprintf(name, sizeof name, "%.*s", (int)strcspn(at, " \n"), at);
+        snprintf(mark, sizeof mark, "\n%s applied\n", name);
+        const struct setting *now = *find(&settings->configured, name);
+        const char *marked = strstr(started, mark);
+
+        if (marked == NULL)
+            buf_printf(text, "%.*s\n", (int)(end - at), at);
+        else if (marked + 1 == at && now != NULL)
+            buf_printf(text, "%s %" PRIx64 "\n", name, now->hash);
+    }
+}
+
 static void compare_files(struct settings *settings, const struct ocf *ocf,
                           int server)
 {
@@ -240,14 +269,16 @@ static void compare_files(struct settings *settings, const struct ocf *ocf,
     program_dir(ocf, path);
     if (smallfile_read(&dir, started_file, started, STARTED_BYTES) &&
         strtol(started, NULL, 10) == server) {
-        find_pending(settings, started);
+        take_applied(settings, started, &text);
+        find_pending(settings, buf_text(&text));
     } else {
         buf_printf(&text, "%d\n", server);
         for (const struct setting *at = settings->configured; at != NULL;
              at = at->next)
             buf_printf(&text, "%s %" PRIx64 "\n", at->name, at->hash);
-        smallfile_write(&dir, started_file, buf_text(&text));
     }
+    if (strcmp(started, buf_text(&text)) != 0)
+        smallfile_write(&dir, started_file, buf_text(&text));
     buf_free(&text);
     free(started);
 }

@@ -56,6 +56,9 @@ void settings_add_configured(struct settings *settings, const char *name,
 void settings_add_pending(struct settings *settings, const char *name);
 void settings_add_invalid(struct settings *settings, const char *where);
 
+/* The server has been given the value that the files have now, in whichever spelling. */
+void settings_note_applied(const struct ocf *ocf, const char *name);
+
 /* Appends the report. `server` is its pid, by which a restart is noticed. */
 void settings_print(struct settings *settings, const struct ocf *ocf,
                     int server, struct buf *text);

@@ -62,6 +62,7 @@
  *   disks.lock        its child that has files open on the server's disks
  *   outdated.lock     the check for replaced programs
  *   assess.lock       the simulation of Pacemaker's choice
+ *   config.lock       a step of `hotwarm config`
  *   hand-back.lock    the worker of `hotwarm leave`
  *   pooler.N.lock     a command for the Nth pooler
  *   http.lock         hotwarm-check

@@ -1,0 +1,192 @@
+#include "agents/database/pgsql/reconfigure.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agents/database/pgsql/param.h"
+#include "agents/database/pgsql/standby_settings.h"
+
+static const char AGENTS[] =
+    "@(data_directory|config_file|hba_file|primary_conninfo|primary_slot_name|"
+    "restore_command|"
+    "synchronous_standby_names|synchronized_standby_slots|recovery_target*|"
+    "recovery_min_apply_delay|promote_trigger_file|hotwarm.*)";
+
+/* Takes the name. Reading the files sets pending_restart. This session has its own value of some
+ * settings. Any name with a dot is allowed, unless a loaded library has that prefix. */
+#define LOOK                                                                   \
+    "SELECT CASE WHEN source = 'client' THEN coalesce(given, boot_val) ELSE "  \
+    "current_setting(n, true) END AS running, "                                \
+    "place, altered::int, (context = 'postmaster')::int AS restarts, "         \
+    "(context = 'internal')::int AS fixed, "                                   \
+    "pending_restart::int, (source = 'command line' AND n "                    \
+    "!~ " PGSQL_STANDBY_SETTINGS_LIMITS ")::int AS passed, "                   \
+    "(s.name IS NOT NULL OR n ~ '[.]' AND NOT EXISTS (SELECT FROM "            \
+    "pg_settings WHERE starts_with(name, split_part(n, '.', 1) || "            \
+    "'.')))::int AS known "                                                    \
+    "FROM lower(%s) n LEFT JOIN pg_settings s ON lower(s.name) = n LEFT JOIN " \
+    "LATERAL (SELECT setting AS given, altered, "                              \
+    "sourcefile || ' line ' || sourceline AS place FROM pg_file_settings, "    \
+    "texticlike(sourcefile, '%%/" PGSQL_PATHS_AUTO_CONF "') altered "          \
+    "WHERE lower(name) = n AND " PGSQL_PATHS_NOT_REPEATED                      \
+    " AND NOT (altered AND EXISTS (SELECT FROM pg_file_settings WHERE (name, " \
+    "setting) = ('hotwarm.saved_' || n, 'default'))) "                         \
+    "ORDER BY seqno DESC LIMIT 1) f ON true"
+
+static bool name_of(const char *line, char name[CONFIG_NAME_BYTES])
+{
+    snprintf(name, CONFIG_NAME_BYTES, "%.*s", (int)strcspn(line, " \t\r='#"),
+             line);
+    for (; *name != '\0'; name++)
+        *name = (char)tolower((unsigned char)*name);
+    return true;
+}
+
+static int locate(void *context, bool rules, struct config_file *file)
+{
+    struct pgsql_session *session = context;
+    const char *config = session->paths.config;
+    char text[2 * PGSQL_PATHS_BYTES];
+
+    if (!pgsql_session_find_paths(session))
+        return 1;
+    *file =
+        (struct config_file){.uid = session->paths.dir.uid, .trusted = true};
+    snprintf(file->path, sizeof file->path, "%s", config);
+    if (!rules)
+        return 0;
+    smallfile_read_line(&session->paths.dir, "hotwarm.hba", text, sizeof text);
+    const bool started = sscanf(text, "# Made from %511[^:]", file->path) == 1;
+    snprintf(text, sizeof text, "%.*spg_hba.conf",
+             (int)(basename(config) - config), config);
+    if (!started)
+        memcpy(file->path, text, sizeof text);
+    file->trusted = strcmp(text, file->path) == 0;
+    return 0;
+}
+
+static int connect_server(void *session)
+{
+    return pgsql_session_require_conn(session);
+}
+
+static void list(void *context, struct argv *names)
+{
+    struct pgsql_conn *conn = ((struct pgsql_session *)context)->conn;
+
+    for (bool more = pgsql_conn_query(
+             conn, "SELECT DISTINCT lower(name) AS name FROM pg_file_settings "
+                   "WHERE " PGSQL_PATHS_NOT_REPEATED " ORDER BY 1");
+         more; more = pgsql_conn_next(conn)) {
+        if (!config_step_matches(AGENTS, pgsql_conn_text(conn, "name")))
+            argv_add(names, "%s", pgsql_conn_text(conn, "name"));
+    }
+}
+
+static bool is_in_options(const struct ocf *ocf, const char *name)
+{
+    char pattern[CONFIG_NAME_BYTES + 32];
+
+    snprintf(pattern, sizeof pattern, "*@(--|-c|[ '\"])%s=*", name);
+    for (char *at = pattern; (at = strchr(at, '_')) != NULL;)
+        *at = '?';
+    return config_step_matches(pattern, ocf_text(ocf, PGSQL_START_OPT));
+}
+
+static int look(void *context, struct config_setting *setting)
+{
+    struct pgsql_session *session = context;
+    struct pgsql_conn *conn = session->conn;
+    const char *name = setting->name, *value = setting->value;
+    const bool commits = strcmp(name, "synchronous_commit") == 0 &&
+                         pgsql_param_is_sync(session->ocf);
+    char quoted[2 * CONFIG_NAME_BYTES + 4];
+
+    if (!pgsql_conn_query(conn, "SELECT count(*) FROM pg_file_settings") ||
+        !pgsql_conn_query(conn, LOOK, pgsql_conn_quote(name, quoted)))
+        return pgsql_session_fail(session, "cannot read the settings");
+    buf_printf(&setting->running, "%s", pgsql_conn_text(conn, "running"));
+    buf_printf(&setting->place, "%s", pgsql_conn_text(conn, "place"));
+    setting->known = pgsql_conn_number(conn, "known") == 1;
+    setting->restarts = pgsql_conn_number(conn, "restarts") == 1 || commits;
+    setting->pending = pgsql_conn_number(conn, "pending_restart") == 1;
+    if (pgsql_conn_number(conn, "passed") == 1 ||
+        config_step_matches(AGENTS, name) ||
+        is_in_options(session->ocf, name) ||
+        (commits && value != NULL &&
+         !config_step_matches("@(on|remote_apply)", value)))
+        buf_printf(&setting->refusal, CONFIG_AGENTS);
+    else if (pgsql_conn_number(conn, "fixed") == 1)
+        buf_printf(&setting->refusal, "cannot be changed");
+    else if (strcmp(name, "max_wal_senders") == 0 && value != NULL &&
+             atoi(value) < 20)
+        buf_printf(&setting->refusal, "must be at least 20");
+    else if (pgsql_conn_number(conn, "altered") == 1)
+        buf_printf(&setting->refusal,
+                   "was set with ALTER SYSTEM, which overrides the file. Run "
+                   "this there, without a reload: ALTER SYSTEM RESET %s",
+                   name);
+    return 0;
+}
+
+static int try_file(void *context, const char *path, const char *lines)
+{
+    const struct pgsql_paths *paths = &((struct pgsql_session *)context)->paths;
+    struct argv argv = {0};
+
+    argv_add(&argv, "hotwarm-postgresql");
+    argv_add(&argv, lines != NULL ? "try_edited" : "try_rules");
+    argv_add(&argv, "%s", paths->bin);
+    argv_add(&argv, "%s", paths->data);
+    argv_add(&argv, "%s", paths->config);
+    argv_add(&argv, "%s", path);
+    argv_add_text(&argv, ocf_text(paths->ocf, PGSQL_START_OPT));
+    const int rc =
+        order_step_run(paths->dir.uid, NULL, (const char *const *)argv.words);
+    argv_free(&argv);
+    return rc;
+}
+
+static int reload(void *context)
+{
+    const struct pgsql_paths *paths = &((struct pgsql_session *)context)->paths;
+
+    return pgsql_paths_process(paths, "postmaster.pid", ".") != 0 &&
+           ORDER_STEP_RUN(paths->dir.uid, NULL, "hotwarm-postgresql", "reload",
+                          paths->data) != 0;
+}
+
+/* Only a running server judges the settings of its libraries. */
+static int confirm(void *context)
+{
+    struct pgsql_session *session = context;
+    char why[PGSQL_CONN_WHY_BYTES];
+
+    if (!pgsql_conn_query(
+            session->conn,
+            "SELECT s.name, current_database() FROM (VALUES (1)) v LEFT JOIN "
+            "(pg_file_settings f JOIN pg_settings s ON lower(f.name) = "
+            "lower(s.name)) ON error IS NOT NULL AND context <> 'postmaster' "
+            "AND s.name ~ '[.]'"))
+        return pgsql_session_fail(session, "cannot read the settings");
+    if (*pgsql_conn_text(session->conn, "name") != '\0')
+        return ORDER_STEP_FAIL("the server rejects the value of %s",
+                               pgsql_conn_text(session->conn, "name"));
+    if (!pgsql_conn_try_session(
+            &session->paths, pgsql_conn_text(session->conn, "current_database"),
+            session->database->deadline_ms, why))
+        return ORDER_STEP_FAIL("the server does not answer");
+    return *why != '\0' && ORDER_STEP_FAIL("new clients are refused: %s", why);
+}
+
+static int run(const struct order_call *call)
+{
+    static const struct config_driver driver = {
+        " = ", NULL, '\'',     name_of, locate, connect_server,
+        list,  look, try_file, NULL,    reload, confirm};
+
+    return config_step_run(call, &driver);
+}
+
+const struct order_step pgsql_reconfigure_steps[] = {{"config-*", 2, run}, {0}};

@@ -1,0 +1,138 @@
+#include "agents/database/support/config_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agents/common/as_user.h"
+#include "agents/common/runfile.h"
+#include "agents/database/support/order_step.h"
+#include "lib/rootpath.h"
+
+#define NEW ".hotwarm-new"
+
+int config_file_read(struct config_file *file)
+{
+    struct as_user user;
+    int rc = as_user_begin(&user, file->uid, AS_USER_GROUP);
+
+    if (rc == 0 && (realpath(file->path, file->real) == NULL ||
+                    stat(file->real, &file->is) != 0))
+        rc = errno;
+    if (rc == 0)
+        rc = S_ISREG(file->is.st_mode) ? runfile_read(file->real, &file->text)
+                                       : EINVAL;
+    as_user_end(&user);
+    if (rc == 0 && strlen(buf_text(&file->text)) != file->text.len)
+        rc = EILSEQ;
+    return rc != 0 &&
+           ORDER_STEP_FAIL("cannot read %s: %s", file->path, strerror(rc));
+}
+
+/* Whether only root's links lead from the given path to that file in `dir`. */
+static bool is_for_root(const struct config_file *file, int dir,
+                        const char *name)
+{
+    struct stat given, found;
+    int fd;
+
+    if (!file->trusted || rootpath_open(file->path, 0, &fd) != 0)
+        return false;
+    const bool same = fstat(fd, &given) == 0 &&
+                      fstatat(dir, name, &found, AT_SYMLINK_NOFOLLOW) == 0 &&
+                      given.st_dev == found.st_dev &&
+                      given.st_ino == found.st_ino;
+    close(fd);
+    return same;
+}
+
+static int replace(const struct config_file *file, uid_t uid, int dir,
+                   const char *name, const char *text)
+{
+    struct as_user user;
+    int fd = -1, rc = as_user_begin(&user, uid, AS_USER_GROUP);
+
+    if (rc == 0)
+        unlinkat(dir, text != NULL ? NEW : name, 0);
+    if (rc == 0 && text != NULL &&
+        (fd = openat(dir, NEW, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)) <
+            0)
+        rc = errno;
+    as_user_end(&user);
+    if (fd < 0)
+        return rc;
+    const bool written = dprintf(fd, "%s", text) == (int)strlen(text) &&
+                         fchown(fd, file->is.st_uid, file->is.st_gid) == 0 &&
+                         fchmod(fd, file->is.st_mode & 0666) == 0 &&
+                         fsync(fd) == 0;
+    const int error = errno;
+    close(fd);
+    rc = as_user_begin(&user, uid, AS_USER_GROUP);
+    if (rc == 0 &&
+        (!written || renameat(dir, NEW, dir, name) != 0 || fsync(dir) != 0)) {
+        rc = written ? errno : error;
+        unlinkat(dir, NEW, 0);
+    }
+    as_user_end(&user);
+    return rc;
+}
+
+int config_file_write(const struct config_file *file, const char *suffix,
+                      const char *text)
+{
+    const char *base = strrchr(file->real, '/') + 1;
+    char name[PATH_MAX];
+
+    memcpy(name, file->real, sizeof name);
+    const int dir = open(dirname(name), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    snprintf(name, sizeof name, "%s%s", base, suffix);
+    int rc = dir >= 0 ? replace(file, file->uid, dir, name, text) : errno;
+    if ((rc == EACCES || text == NULL) && is_for_root(file, dir, base))
+        rc = replace(file, 0, dir, name, text);
+    if (dir >= 0)
+        close(dir);
+    return rc != 0 &&
+           ORDER_STEP_FAIL("cannot replace %s: %s", file->real, strerror(rc));
+}
+
+void config_file_split(const char *text, struct argv *lines)
+{
+    for (int len; *text != '\0'; text += len + (text[len] == '\n')) {
+        len = (int)strcspn(text, "\n");
+        argv_add(lines, "%.*s", len, text);
+    }
+}
+
+static size_t distance(const struct argv *lines, size_t from, const char *line)
+{
+    for (size_t i = from; i < lines->count; i++) {
+        if (strcmp(lines->words[i], line) == 0)
+            return i - from;
+    }
+    return SIZE_MAX;
+}
+
+void config_file_print_difference(const char *before, const char *after)
+{
+    struct argv old = {0}, new = {0};
+
+    config_file_split(before, &old);
+    config_file_split(after, &new);
+    for (size_t i = 0, j = 0; i < old.count || j < new.count;) {
+        const bool both = i < old.count && j < new.count;
+
+        if (both && strcmp(old.words[i], new.words[j]) == 0)
+            i++, j++;
+        else if (both ? distance(&old, i, new.words[j]) <=
+                            distance(&new, j, old.words[i])
+                      : i < old.count)
+            printf("-\t%s\n", old.words[i++]);
+        else
+            printf("+\t%s\n", new.words[j++]);
+    }
+    argv_free(&old);
+    argv_free(&new);
+}

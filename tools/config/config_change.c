@@ -1,0 +1,482 @@
+#include "tools/config/config_change.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/commands/move.h"
+#include "tools/commands/restart.h"
+#include "tools/facts/group.h"
+#include "tools/facts/lines.h"
+#include "tools/output/report.h"
+#include "tools/output/text.h"
+#include "tools/rules.h"
+
+/* Notes. Those for a node are "1" or "". */
+#define ID "config-id"
+#define UNDOES "config-undoes"
+#define WORD(i) RULES_FORMAT("config-word-%zu", i)
+#define OF(what, node)                                                         \
+    record_store_key((char[GROUP_KEY_BYTES]){0}, "config-%s", what, node)
+#define IS(change, key) (*order_noted((change)->order, key) != '\0')
+
+/* Declares `node`. */
+#define EACH_NODE(change)                                                      \
+    for (char node[RECORD_NAME_BYTES], *rest = buf_text(&(change)->nodes);     \
+         sscanf(rest, "%127s", node) == 1; rest += strlen(node) + 1)
+
+/* ---- the nodes ---- */
+
+/* Not a witness. */
+static bool is_missed(const struct group *group, const json_t *member)
+{
+    const json_t *ban = cluster_ban(group->cluster, group->resource,
+                                    tree_get_text(member, "node"));
+
+    return !rules_match(member, MEMBER_UNUSED) &&
+           (ban == NULL || tree_is(ban, "promoted-only", "true") ||
+            fnmatch("@(cli-ban-|" MOVE_CONSTRAINT ")*",
+                    tree_get_text(ban, "id"), FNM_EXTMATCH) == 0);
+}
+
+int config_change_find_nodes(struct config_change *change)
+{
+    const struct order *order = change->order;
+    const char *missed = NULL;
+    int code = COMMAND_GOOD;
+    struct group group;
+    uint64_t count = 0;
+
+    buf_reset(&change->nodes);
+    group_read_resource(&group, (json_t *)order->cluster, order->call,
+                        order->resource);
+    for (int last = 0; last < 2; last++) {
+        TREE_EACH (member, group.tree, "members") {
+            const char *node = tree_get_text(member, "node");
+
+            if (tree_is(member, "role", "promoted") != last)
+                continue;
+            if (last)
+                snprintf(change->primary, sizeof change->primary, "%s", node);
+            if (IS(change, ID) && !change->running_only
+                    ? lines_has_word(order_noted(order, "config-nodes"), node)
+                    : tree_has(member, "health"))
+                count++, buf_printf(&change->nodes, "%s ", node);
+            else if (is_missed(&group, member))
+                missed = node;
+        }
+    }
+    if (count == 0)
+        code =
+            report_failure(COMMAND_UNSAFE, "no server of %s runs", order->name);
+    else if (missed != NULL &&
+             count < cluster_instances(order->cluster, order->resource) &&
+             (change->running_only || IS(change, ID)))
+        cluster_note(change->result,
+                     "%s is left out. To give it the primary's files later, "
+                     "type: hotwarm config %s copy %s",
+                     missed, order->name, missed);
+    else if (missed != NULL &&
+             count < cluster_instances(order->cluster, order->resource))
+        code = report_failure(COMMAND_UNSAFE,
+                              "the server on %s does not run, and would keep "
+                              "the old settings; see hotwarm explain %s %s, or "
+                              "add --running-only to hotwarm config",
+                              missed, order->name, missed);
+    group_free(&group);
+    return code;
+}
+
+/* Whether another node serves, while the server on this one, which is online, does not work.
+ * `or_spare`: or is not needed for redundancy. */
+static bool is_idle(const struct order *order, const char *node, bool or_spare)
+{
+    json_t *cluster = cluster_read();
+    struct group group;
+
+    group_read_for_restart(&group, cluster, order->call,
+                           cluster_resource(cluster, order->name));
+    const json_t *member = tree_find(group.tree, "members", "node", node);
+    const bool idle =
+        tree_count(group.tree, "members", "serves") > 0 &&
+        !tree_is(member, "role", "promoted") &&
+        !tree_get_flag(member, "serves") && cluster_node_is_up(cluster, node) &&
+        (!tree_get_flag(member, "sound") ||
+         (or_spare && tree_get_number(group.tree, "sound_standbys") >
+                          cluster_standbys_wanted(group.resource)));
+    group_free(&group);
+    json_decref(cluster);
+    return idle;
+}
+
+int config_change_step(struct config_change *change, const char *nodes,
+                       const char *step)
+{
+    const char *words[CONFIG_WORDS + 4] = {step,
+                                           order_noted(change->order, ID)};
+
+    memcpy(words + 2, change->words, sizeof change->words);
+    const int code = order_step(change->order, nodes, words);
+    change->rejected |= code == COMMAND_FAILED;
+    return code;
+}
+
+/* ---- the plan ---- */
+
+/* Nodes with the same answer share an item. */
+static void take_difference(struct config_change *change, size_t at)
+{
+    const struct order_answer *answers = change->order->answers;
+    struct buf nodes = {0};
+
+    for (size_t i = 0; i < change->order->count; i++) {
+        if (strcmp(answers[i].output, answers[at].output) != 0)
+            continue;
+        if (i < at)
+            return;
+        buf_printf(&nodes, "%s%s", i > at ? " " : "", answers[i].node);
+    }
+    json_t *file = tree_append(change->result, "files"),
+           *lines = tree_list(file, "lines");
+    char *copy = strdup(answers[at].output), *rest = copy;
+    tree_string(file, "nodes", buf_text(&nodes));
+    for (char *key, *text; (key = strsep(&rest, "\t")) != NULL &&
+                           (text = strsep(&rest, "\n")) != NULL;) {
+        for (char *blank = text; (blank = strpbrk(blank, "\t\r")) != NULL;)
+            *blank = ' ';
+        if (strcmp(key, "file") == 0)
+            tree_string(file, "path", text);
+        else if (strcmp(key, "note") == 0)
+            cluster_note(change->result, "%s", text);
+        else if (strcmp(key, "restart") == 0)
+            tree_flag(change->result, "restarts", true);
+        else
+            tree_text(lines, NULL, "%s %s", key, text);
+    }
+    text_plain("%s on %s%s", tree_get_text(file, "path"), buf_text(&nodes),
+               json_array_size(lines) > 0 ? ":" : " needs no change.");
+    TREE_EACH (line, lines, NULL) {
+        printf("  %s\n", json_string_value(line));
+        tree_flag(change->result, "changes", true);
+    }
+    buf_free(&nodes);
+    free(copy);
+}
+
+static int check(struct config_change *change)
+{
+    struct order *order = change->order;
+
+    EACH_NODE (change) {
+        if (!cluster_is_managed_on(order->cluster, order->resource, node))
+            return report_failure(
+                COMMAND_UNSAFE,
+                "Pacemaker does not manage %s on %s; end the maintenance first",
+                order->name, node);
+    }
+    if (config_change_step(change, buf_text(&change->nodes), "config-check") !=
+        COMMAND_GOOD)
+        return COMMAND_UNSAFE;
+    for (size_t i = 0; i < order->count; i++)
+        take_difference(change, i);
+    if (strcmp(change->words[0], "remove") == 0 &&
+        !tree_has(change->result, "changes"))
+        return report_failure(
+            COMMAND_NO_SUCH, "no node has that rule; see hotwarm config %s hba",
+            order->name);
+    if (*cluster_parameter(order->resource, "site_nodes") != '\0')
+        cluster_note(
+            change->result,
+            "The other site has its own files: type this command there too.");
+    if (!tree_has(change->result, "restarts"))
+        return COMMAND_GOOD;
+    if (change->no_restart) {
+        cluster_note(change->result,
+                     "This needs a restart, so no server has tried it. Type: "
+                     "hotwarm restart %s",
+                     order->name);
+        return COMMAND_GOOD;
+    }
+    text_plain("The servers restart in turn. Writes pause for one switchover.");
+    return change->only_checks
+               ? restart_in_turn(order->call, order->resource, NULL)
+               : COMMAND_GOOD;
+}
+
+static bool is_own(const struct order *order)
+{
+    return strcmp(order->kind, "config") == 0;
+}
+
+static void prepare_note(struct order *order, const char *key, const char *text)
+{
+    json_object_set_new_nocheck(order->notes, key, json_string_nocheck(text));
+}
+
+/* Follows the check. All notes are stored at once. */
+static int begin(struct config_change *change)
+{
+    struct order *order = change->order;
+    char id[ORDER_ID_BYTES], command[GROUP_KEY_BYTES];
+
+    for (size_t i = 0; i < order->count; i++) {
+        const char *node = order->answers[i].node;
+
+        prepare_note(order, OF("pending", node),
+                     !change->no_restart && strstr(order->answers[i].output,
+                                                   "\nrestart\t") != NULL
+                         ? "1"
+                         : "");
+        prepare_note(order, OF("applied", node), "");
+        prepare_note(order, OF("restarted", node), "");
+    }
+    for (size_t i = 0; i == 0 || change->words[i - 1] != NULL; i++)
+        prepare_note(order, WORD(i),
+                     change->words[i] != NULL ? change->words[i] : "");
+    order_wire_new_id(id);
+    prepare_note(order, ID, id);
+    prepare_note(order, UNDOES, "");
+    prepare_note(order, "config-nodes", buf_text(&change->nodes));
+    snprintf(command, sizeof command, "hotwarm config %s continue",
+             order->name);
+    if (config_change_step(change, buf_text(&change->nodes), "config-keep") ==
+        COMMAND_GOOD)
+        return is_own(order) ? order_begin(order, command)
+                             : order_note(order, ID, id);
+    prepare_note(order, ID, "");
+    return COMMAND_UNSAFE;
+}
+
+static int end(struct config_change *change, const char *verdict)
+{
+    struct order *order = change->order;
+    const int code =
+        is_own(order) ? order_finish(order) : order_note(order, ID, "");
+
+    if (code != COMMAND_GOOD)
+        return code;
+    tree_string(change->result, "verdict", verdict);
+    ORDER_STEP(order, buf_text(&change->nodes), "config-end", "", "");
+    return COMMAND_GOOD;
+}
+
+/* ---- the work ---- */
+
+static int apply(struct config_change *change, const char *node)
+{
+    const int code = order_note(change->order, OF("applied", node), "1");
+
+    return code == COMMAND_GOOD
+               ? config_change_step(change, node, "config-apply")
+               : code;
+}
+
+static int before_restart(void *context, const char *node, bool switches)
+{
+    struct config_change *change = context;
+
+    if (IS(change, UNDOES))
+        return IS(change, OF("restarted", node)) ? COMMAND_GOOD : RESTART_SKIP;
+    if (!IS(change, OF("pending", node)))
+        return RESTART_SKIP;
+    const int code = apply(change, node);
+    if (code != COMMAND_GOOD || switches)
+        return code;
+    snprintf(change->suspect, sizeof change->suspect, "%s", node);
+    return order_note(change->order, OF("restarted", node), "1");
+}
+
+static int after_restart(void *context, const char *node)
+{
+    struct config_change *change = context;
+
+    *change->suspect = '\0';
+    if (IS(change, UNDOES))
+        return order_note(change->order, OF("restarted", node), "");
+    const int code = config_change_step(change, node, "config-confirm");
+    return code == COMMAND_GOOD
+               ? order_note(change->order, OF("pending", node), "")
+               : code;
+}
+
+static bool any_is(struct config_change *change, const char *what)
+{
+    EACH_NODE (change) {
+        if (IS(change, OF(what, node)))
+            return true;
+    }
+    return false;
+}
+
+static int restart(struct config_change *change)
+{
+    if (change->no_restart ||
+        !(any_is(change, "restarted") ||
+          (!IS(change, UNDOES) && any_is(change, "pending"))))
+        return COMMAND_GOOD;
+    return restart_in_turn(
+        change->order->call, change->order->resource,
+        &(struct restart_guide){before_restart, after_restart, change});
+}
+
+static int undo_on(struct config_change *change, const char *node)
+{
+    struct order *order = change->order;
+
+    text_plain("Putting the old file back on %s.", node);
+    int code = config_change_step(change, node, "config-undo");
+    if (strstr(order->answers[0].output, "left") != NULL)
+        cluster_note(change->result, "%s: %s.", node, order->answers[0].text);
+    if (code == COMMAND_GOOD &&
+        strstr(order->answers[0].output, "restart") != NULL)
+        code = order_note(order, OF("restarted", node), "1");
+    return code == COMMAND_GOOD ? order_note(order, OF("applied", node), "")
+                                : code;
+}
+
+/* Takes the unfinished change. False: the command has named another one. */
+static bool recall(struct config_change *change)
+{
+    const bool given = change->words[0] != NULL;
+    bool same = true;
+
+    for (size_t i = 0; i == 0 || change->words[i - 1] != NULL; i++) {
+        const char *word = order_noted(change->order, WORD(i));
+
+        same &=
+            strcmp(word, change->words[i] != NULL ? change->words[i] : "") == 0;
+        change->words[i] = *word != '\0' ? word : NULL;
+    }
+    return same || !given;
+}
+
+int config_change_undo(struct config_change *change)
+{
+    struct order *order = change->order;
+    int code = order_note(order, UNDOES, "1");
+
+    if (code != COMMAND_GOOD)
+        return code;
+    recall(change);
+    tree_string(change->result, "verdict", "unfinished");
+    EACH_NODE (change) {
+        if (IS(change, OF("applied", node)) &&
+            undo_on(change, node) != COMMAND_GOOD)
+            code = COMMAND_FAILED;
+    }
+    EACH_NODE (change) {
+        if (code == COMMAND_GOOD && !change->no_restart &&
+            IS(change, OF("restarted", node)) && is_idle(order, node, false) &&
+            (code = restart_standby(order->call, order->resource, node)) ==
+                COMMAND_GOOD)
+            code = after_restart(change, node);
+    }
+    if (code == COMMAND_GOOD)
+        code = restart(change);
+    return code == COMMAND_GOOD ? end(change, "undone") : COMMAND_FAILED;
+}
+
+static int roll_out(struct config_change *change)
+{
+    int code = IS(change, UNDOES) ? COMMAND_FAILED : restart(change);
+
+    tree_string(change->result, "verdict", "unfinished");
+    if (code == COMMAND_UNSAFE && !any_is(change, "applied"))
+        return end(change, "refused") == COMMAND_GOOD ? code : COMMAND_FAILED;
+    EACH_NODE (change) {
+        if (code == COMMAND_GOOD && !IS(change, OF("restarted", node))) {
+            text_plain("Applying it on %s.", node);
+            code = apply(change, node);
+        }
+    }
+    if (code == COMMAND_GOOD)
+        return end(change, "done");
+    if (IS(change, UNDOES) || change->rejected ||
+        (*change->suspect != '\0' && !move_is_interrupted() &&
+         is_idle(change->order, change->suspect, false)))
+        config_change_undo(change);
+    return COMMAND_FAILED;
+}
+
+int config_change_run(struct config_change *change)
+{
+    struct order *order = change->order;
+    const bool resumes = IS(change, ID);
+    int code = change->only_checks ? order_check(order) : order_hold(order);
+
+    if (code != COMMAND_GOOD)
+        return code;
+    if (resumes && !recall(change))
+        return report_failure(COMMAND_UNSAFE,
+                              "another change is unfinished; first type: %s",
+                              order_noted(order, "command"));
+    /* A server that is still starting is no reason to undo the change. */
+    if (resumes && !IS(change, UNDOES) &&
+        ORDER_STEP(order, buf_text(&change->nodes), "config-show", "",
+                   "settings", "port") != COMMAND_GOOD) {
+        tree_string(change->result, "verdict", "unfinished");
+        return COMMAND_FAILED;
+    }
+    if (!resumes)
+        code = check(change);
+    if (code != COMMAND_GOOD || change->only_checks)
+        return code;
+    if (!resumes)
+        code = begin(change);
+    return code == COMMAND_GOOD ? roll_out(change) : code;
+}
+
+int config_change_copy(struct config_change *change, const char *node)
+{
+    struct order *order = change->order;
+    const size_t files = tree_is(order->resource, "agent", "pgsql") ? 2 : 1;
+    int code = change->only_checks ? order_check(order) : order_hold(order);
+
+    if (code == COMMAND_GOOD &&
+        (*change->primary == '\0' || strcmp(node, change->primary) == 0 ||
+         IS(change, ID)))
+        code = report_failure(
+            COMMAND_UNSAFE,
+            "a copy needs a primary on another node, and no unfinished change");
+    if (code == COMMAND_GOOD && !change->no_restart &&
+        !is_idle(order, node, true))
+        code = report_failure(COMMAND_UNSAFE,
+                              "%s is offline, or cannot be spared for a "
+                              "restart; then add --no-restart",
+                              node);
+    json_array_clear(tree_list(change->result, "notes"));
+    for (size_t i = 0; code == COMMAND_GOOD && i < files; i++) {
+        const char *verb = i == 0 ? "settings" : "load";
+
+        tree_string(change->result, "verdict", "failed");
+        if ((code = ORDER_STEP(order, change->primary, "config-read", "",
+                               verb)) == COMMAND_GOOD &&
+            (code = ORDER_STEP(order, node, "config-copy",
+                               change->only_checks ? "" : "write", verb,
+                               order->answers[0].output)) == COMMAND_GOOD)
+            take_difference(change, 0);
+    }
+    if (code == COMMAND_GOOD && !change->only_checks && !change->no_restart)
+        code = restart_standby(order->call, order->resource, node);
+    if (code == COMMAND_GOOD)
+        tree_string(change->result, "verdict", "done");
+    return code;
+}
+
+int config_change_settings(struct order *order, const char *const *settings,
+                           bool only_checks)
+{
+    struct config_change change = {.order = order,
+                                   .result = json_object(),
+                                   .words = {"settings"},
+                                   .only_checks = only_checks};
+    int code = config_change_find_nodes(&change);
+
+    for (size_t i = 0; i < CONFIG_WORDS && settings[i] != NULL; i++)
+        change.words[i + 1] = settings[i];
+    if (code == COMMAND_GOOD)
+        code = config_change_run(&change);
+    json_decref(change.result);
+    buf_free(&change.nodes);
+    return code;
+}

@@ -1,0 +1,50 @@
+/* config_change: changes a configuration file on all nodes of a database, and puts it into force.
+ *
+ * WHAT
+ *   With the steps of agents/database/support/config_step.h:
+ *
+ *      all nodes check, and keep their files --> each standby applies, and restarts --> the primary
+ *
+ *   If a server fails with the change, it is undone. After any other failure, it stays unfinished.
+ *   The order's notes config-* have the change, and how far each node has come.
+ *
+ * INVARIANTS (tests/cluster/config)
+ *   The primary's file changes only when the standbys work with the change.
+ */
+#ifndef HOTWARM_TOOLS_CONFIG_CHANGE_H
+#define HOTWARM_TOOLS_CONFIG_CHANGE_H
+
+#include "tools/order/order.h"
+
+enum { CONFIG_WORDS = 200 };
+
+struct config_change {
+    struct order *order;
+    json_t *result;                      /* schemas/api/config.rng */
+    const char *words[CONFIG_WORDS + 2]; /* the verb, its words, NULL */
+    bool only_checks, no_restart, running_only;
+
+    struct buf
+        nodes; /* to be freed. With blanks between them, and the primary last */
+    char primary[RECORD_NAME_BYTES], suspect[RECORD_NAME_BYTES];
+    bool rejected;
+};
+
+/* All return an exit code. The first sets `nodes` and `primary`. */
+int config_change_find_nodes(struct config_change *change);
+int config_change_step(struct config_change *change, const char *nodes,
+                       const char *step);
+
+/* Without `words`, these two take the unfinished change. */
+int config_change_run(struct config_change *change);
+int config_change_undo(struct config_change *change);
+
+/* Gives a standby the primary's files. */
+int config_change_copy(struct config_change *change, const char *node);
+
+/* For another command's order: does what `hotwarm config set` does. `settings` has NAME=VALUE, or NAME
+ * for a reset, and ends with NULL. Unless it `only_checks`, the order must have begun. */
+int config_change_settings(struct order *order, const char *const *settings,
+                           bool only_checks);
+
+#endif
