@@ -460,7 +460,8 @@ static void take_successor(struct view *view)
                  successor, open ? "has taken" : "is taking", view->name);
 }
 
-/* After a reload or a cleanup, Pacemaker lists the primary as unpromoted until its next monitor. */
+/* After a reload or a cleanup, Pacemaker lists the primary as unpromoted until its next monitor.
+ * It also does while it confirms a successor, which has a lease, but may not have reported yet. */
 static void take_forgotten_primary(struct view *view)
 {
     const struct record *record = &view->record;
@@ -471,7 +472,8 @@ static void take_forgotten_primary(struct view *view)
         const struct place at = place_of(view, member, member_at);
 
         if (runs(member) && record_is_primary(record, at.node) &&
-            at.health.state == HEALTH_PRIMARY && at.health.term == record->term)
+            (at.health.term == record->term ? at.health.state == HEALTH_PRIMARY
+                                            : record_is_leased(record)))
             tree_flag(member, "serves", true);
     }
 }
