@@ -1,6 +1,5 @@
 #include "agents/database/mysql/reconfigure.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -36,12 +35,12 @@ static const char AT_START[] =
     "@(slave_*|replica_*|binlog_format|event_scheduler|" MYSQL_TRUST
     "|innodb_buffer_pool_size|ssl_*|tls_*|plugin_load?(_add))";
 
-static bool name_of(const char *line, char name[CONFIG_NAME_BYTES])
+static void name_of(const char *line, char name[CONFIG_NAME_BYTES])
 {
-    mysql_option_files_name(line, name);
-    for (; *name != '\0'; name++)
-        *name = *name == '\r' ? '\0' : (char)tolower((unsigned char)*name);
-    return config_step_matches("\\[@(mysqld|server)\\]*", line);
+    char word[CONFIG_NAME_BYTES];
+
+    config_step_name_of(line, word);
+    mysql_option_files_name(word, name);
 }
 
 static int locate(void *context, bool rules, struct config_file *file)

@@ -1,6 +1,5 @@
 #include "agents/database/pgsql/reconfigure.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -33,15 +32,6 @@ static const char AGENTS[] =
     " AND NOT (altered AND EXISTS (SELECT FROM pg_file_settings WHERE (name, " \
     "setting) = ('hotwarm.saved_' || n, 'default'))) "                         \
     "ORDER BY seqno DESC LIMIT 1) f ON true"
-
-static bool name_of(const char *line, char name[CONFIG_NAME_BYTES])
-{
-    snprintf(name, CONFIG_NAME_BYTES, "%.*s", (int)strcspn(line, " \t\r='#"),
-             line);
-    for (; *name != '\0'; name++)
-        *name = (char)tolower((unsigned char)*name);
-    return true;
-}
 
 static int locate(void *context, bool rules, struct config_file *file)
 {
@@ -183,8 +173,9 @@ static int confirm(void *context)
 static int run(const struct order_call *call)
 {
     static const struct config_driver driver = {
-        " = ", NULL, '\'',     name_of, locate, connect_server,
-        list,  look, try_file, NULL,    reload, confirm};
+        " = ",    NULL,           '\'',   config_step_name_of,
+        locate,   connect_server, list,   look,
+        try_file, NULL,           reload, confirm};
 
     return config_step_run(call, &driver);
 }

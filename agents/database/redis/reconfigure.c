@@ -1,6 +1,5 @@
 #include "agents/database/redis/reconfigure.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "agents/database/redis/paths.h"
@@ -13,15 +12,6 @@ static const char AGENTS[] =
     "shutdown-on-sigterm|@(master|primary)@(user|auth)|"
     "replica-@(ignore-*|read-only|announce-*)|min-replicas-to-write|repl-@("
     "backlog-ttl|diskless-sync-delay|diskless-load)|cluster-enabled)";
-
-static bool name_of(const char *line, char name[CONFIG_NAME_BYTES])
-{
-    snprintf(name, CONFIG_NAME_BYTES, "%.*s", (int)strcspn(line, " \t\r\n=#"),
-             line);
-    for (; *name != '\0'; name++)
-        *name = (char)tolower((unsigned char)*name);
-    return true;
-}
 
 static int locate(void *context, bool rules, struct config_file *file)
 {
@@ -101,7 +91,7 @@ static int look(void *context, struct config_setting *setting)
                find_refusal(redis, name, setting->value));
     list(redis, &lines);
     for (size_t i = lines.count; i > 1 && setting->place.len == 0; i -= 2) {
-        name_of(lines.words[i - 1], found);
+        config_step_name_of(lines.words[i - 1], found);
         if (strcmp(found, name) == 0)
             buf_printf(&setting->place, "%s", lines.words[i - 2] + 2);
     }
@@ -149,9 +139,12 @@ static int set(void *context, const struct config_setting *setting)
 
 static int run(const struct order_call *call)
 {
-    static const struct config_driver driver = {
-        " ",  NULL, '"',      name_of, locate, connect_server,
-        list, look, try_file, set,     NULL,   NULL};
+    static const struct config_driver driver = {" ",      NULL,
+                                                '"',      config_step_name_of,
+                                                locate,   connect_server,
+                                                list,     look,
+                                                try_file, set,
+                                                NULL,     NULL};
 
     return config_step_run(call, &driver);
 }

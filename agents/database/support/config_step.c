@@ -1,5 +1,6 @@
 #include "agents/database/support/config_step.h"
 
+#include <ctype.h>
 #include <fnmatch.h>
 #include <string.h>
 
@@ -28,6 +29,14 @@ struct job {
 bool config_step_matches(const char *pattern, const char *text)
 {
     return fnmatch(pattern, text, FNM_EXTMATCH | FNM_CASEFOLD) == 0;
+}
+
+void config_step_name_of(const char *line, char name[CONFIG_NAME_BYTES])
+{
+    snprintf(name, CONFIG_NAME_BYTES, "%.*s", (int)strcspn(line, " \t\r='#"),
+             line);
+    for (; *name != '\0'; name++)
+        *name = (char)tolower((unsigned char)*name);
 }
 
 static struct config_setting *take(struct job *job, const char *word)
@@ -79,9 +88,10 @@ static void edit_setting(struct job *job, const struct argv *lines)
         free_from--;
     for (size_t i = 0; i < lines->count; i++) {
         const char *line = lines->words[i] + strspn(lines->words[i], " \t");
-        const bool for_server = job->driver->name_of(line, name);
 
-        ours = *line == '[' ? for_server : ours;
+        job->driver->name_of(line, name);
+        if (*line == '[' && job->driver->heading != NULL)
+            ours = strstr(line, job->driver->heading) == line;
         if (!ours || strcasecmp(name, job->setting.name) != 0) {
             buf_printf(&job->edited, "%s\n", lines->words[i]);
         } else if (wanted && i >= free_from) {
@@ -198,9 +208,9 @@ static int check_setting(struct job *job, bool changed)
     if (setting->refusal.len > 0)
         return ORDER_STEP_FAIL("%s %s", name, buf_text(&setting->refusal));
     if (resets && !changed && *place != '\0')
-        return ORDER_STEP_FAIL(
-            "%s is set in %s, an included file: set another value instead",
-            name, place);
+        return ORDER_STEP_FAIL("%s is set in %s, an included file or another "
+                               "section: set another value instead",
+                               name, place);
     if (!setting->known && !(resets && changed))
         return ORDER_STEP_FAIL("the server has no setting %s", name);
     if (*place != '\0' && strstr(place, job->file.path) != place)

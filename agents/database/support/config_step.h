@@ -43,8 +43,8 @@ struct config_driver {
     const char *equals, *heading;
     char quote;
 
-    /* The name in a line, as `look` wants it. False: the line begins a part for other programs. */
-    bool (*name_of)(const char *line, char name[CONFIG_NAME_BYTES]);
+    /* The name in a line, as `look` wants it. */
+    void (*name_of)(const char *line, char name[CONFIG_NAME_BYTES]);
 
     /* Sets the first three members. */
     int (*locate)(void *context, bool rules, struct config_file *file);
@@ -65,6 +65,9 @@ struct config_driver {
 
 int config_step_run(const struct order_call *call,
                     const struct config_driver *driver);
+
+/* The line's first word, in lower case. */
+void config_step_name_of(const char *line, char name[CONFIG_NAME_BYTES]);
 
 /* fnmatch with extended patterns, in any letter case. */
 bool config_step_matches(const char *pattern, const char *text);
