@@ -7,6 +7,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -16,6 +17,7 @@
 #include "agents/common/order_listener.h"
 #include "agents/common/paths.h"
 #include "agents/database/flow/record_store.h"
+#include "agents/database/support/order_step.h"
 #include "lib/usage.h"
 #include "lib/version.h"
 #include "tools/order/order_wire.h"
@@ -39,6 +41,7 @@ struct job {
     struct order_message request;
     struct record_store_conn store;
     char key[GROUP_KEY_BYTES];
+    char busy[GROUP_KEY_BYTES]; /* "" unless it has the lock */
     uint64_t beat_ms, until_ms;
 };
 
@@ -66,6 +69,10 @@ __attribute__((noreturn)) static void end(struct job *job, int code,
 {
     const uint64_t until_ms = ocf_now_ms() + TICKET_MS;
 
+    if (*job->busy != '\0') {
+        GROUP_ASK(&job->store, "DEL", job->busy);
+        flock(ORDER_STEP_LOCK_FD, LOCK_UN);
+    }
     while (!ANSWER(job, "ended", RULES_NUMBER(code), text, output) &&
            ocf_now_ms() < until_ms)
         poll(NULL, 0, RETRY_MS);
@@ -77,22 +84,26 @@ static bool keep_waiting(struct job *job, const char *text)
 {
     if (ocf_now_ms() >= job->beat_ms) {
         ANSWER(job, "working", RULES_NUMBER(job->beat_ms), text);
+        if (*job->busy != '\0')
+            GROUP_ASK(&job->store, "SET", job->busy, "1", "EX", "10");
         job->beat_ms = ocf_now_ms() + BEAT_MS;
     }
     poll(NULL, 0, PAUSE_MS);
     return ocf_now_ms() < job->until_ms;
 }
 
+/* The agent inherits the lock, in case this process is killed. The file has the last step's HOLDER. */
 static void await_turn(struct job *job, const char *holder)
 {
-    char path[PATH_MAX];
+    char path[PATH_MAX], last[2 * ORDER_ID_BYTES] = "";
 
     snprintf(path, sizeof path, "%s/.step-%s", paths_run_dir(),
              job->store.resource);
-    const int lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    const int lock = dup2(open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600),
+                          ORDER_STEP_LOCK_FD);
     if (lock < 0)
         end(job, 1, strerror(errno), "");
-    while (lockf(lock, F_TLOCK, 0) != 0) {
+    while (flock(lock, LOCK_EX | LOCK_NB) != 0) {
         if (!keep_waiting(job, "waiting for a step of an earlier command"))
             end(job, 1, "a step of an earlier command does not end", "");
     }
@@ -102,8 +113,16 @@ static void await_turn(struct job *job, const char *holder)
                        GROUP_KEY(&job->store, ORDER_HOLDER_KEY, NULL)) ==
                NULL &&
            keep_waiting(job, ""));
-    if (strcmp(record_store_text(job->store.reply), holder) != 0)
+    if (strncmp(record_store_text(job->store.reply), holder,
+                ORDER_ID_BYTES - 1) != 0 ||
+        (pread(lock, last, sizeof last - 1, 0) > 0 &&
+         strncmp(last, holder, ORDER_ID_BYTES - 1) == 0 &&
+         strcmp(last, holder) > 0))
         end(job, 1, "the command has lost contact with the replica group", "");
+    if (pwrite(lock, holder, strlen(holder), 0) < 0)
+        end(job, 1, strerror(errno), "");
+    record_store_key(job->busy, ORDER_BUSY_KEY, job->store.resource,
+                     getenv("OCF_RESKEY_CRM_meta_on_node"));
 }
 
 static const char *last_line(int file, char text[LINE_BYTES])
@@ -131,6 +150,7 @@ static void become_agent(struct job *job, const char *agent, const int files[3])
     const char *words = (const char *)request->texts.data + request->at;
     const size_t len = request->texts.len - request->at;
     syslog(LOG_INFO, "%s: step %s", job->store.resource, words);
+    alarm((unsigned)((job->until_ms + TICKET_MS - ocf_now_ms()) / 1000));
     if (setpgid(0, 0) == 0 && dup2(files[0], 0) == 0 &&
         dup2(files[1], 1) == 1 && dup2(files[2], 2) == 2 &&
         pwrite(0, words, len, 0) == (ssize_t)len)
@@ -227,7 +247,7 @@ static bool is_replaced(void)
     return stat("/proc/self/exe", &program) == 0 && program.st_nlink == 0;
 }
 
-/* False: the replica is stopped, or its next monitor is to start a newer program. */
+/* False: the replica is stopped, or a newer program is installed. */
 static bool serve(struct listener *listener)
 {
     char path[PATH_MAX], channel[GROUP_KEY_BYTES];
@@ -279,5 +299,7 @@ int main(int argc, char **argv)
     signal(SIGCHLD, SIG_IGN);
     while (serve(&listener))
         poll(NULL, 0, RETRY_MS);
+    if (is_replaced())
+        execv(argv[0], argv);
     return 0;
 }

@@ -103,10 +103,42 @@ int order_check(struct order *order)
     return code;
 }
 
+/* Returns cibadmin's exit code. */
+static int query_cib(const struct order *order, const char *rest, char **xml)
+{
+    char path[1024];
+
+    snprintf(path, sizeof path, "//primitive[@id='%s']%s", order->name, rest);
+    return run_tool(
+        (const char *[]){"cibadmin", "--query", "--xpath", path, NULL},
+        RUN_ASK_MS, xml);
+}
+
+/* False: an earlier command has changed the parameters, as leave does too. */
+static bool await_earlier(struct order *order)
+{
+    const char *pattern = GROUP_KEY(&order->store, ORDER_BUSY_KEY, "*");
+    char *now;
+
+    for (bool first = true; INSIST(order, "KEYS", pattern) != NULL &&
+                            order->store.reply->elements > 0;
+         first = false) {
+        if (first)
+            text_plain("Waiting for a step of an earlier command.");
+        fflush(stdout);
+        poll(NULL, 0, PAUSE_MS);
+    }
+    query_cib(order, "/instance_attributes", &now);
+    const bool same = strcmp(now, order->given) == 0;
+    free(now);
+    return same;
+}
+
 int order_hold(struct order *order)
 {
     const uint64_t until_ms = ocf_now_ms() + HOLD_MS + RENEW_MS;
     const pid_t command = getpid();
+    const bool first = order->renewer == 0;
     const char *stored;
     sigset_t ends, before;
 
@@ -130,7 +162,7 @@ int order_hold(struct order *order)
     sigprocmask(SIG_SETMASK, &before, NULL);
     if ((stored = INSIST(order, "GET", KEY(order, ORDER_KEY))) == NULL)
         return COMMAND_UNDECIDED;
-    if (strcmp(stored, order->stored) == 0)
+    if (strcmp(stored, order->stored) == 0 && (!first || await_earlier(order)))
         return COMMAND_GOOD;
     return report_failure(
         COMMAND_UNSAFE,
@@ -140,18 +172,37 @@ int order_hold(struct order *order)
 
 /* ---- the notes ---- */
 
+/* The hold may end meanwhile, and an attempt without a reply may have succeeded. */
 static int store(struct order *order, const char *text)
 {
-    const char *key = KEY(order, ORDER_KEY);
+    const char *key = KEY(order, ORDER_KEY), *now;
     const int code = order_hold(order);
+    const uint64_t until_ms = ocf_now_ms() + order->patience_ms;
+    struct record_store_conn *group = &order->store;
 
-    if (code != COMMAND_GOOD)
-        return code;
-    if ((*text != '\0' ? INSIST(order, "SET", key, text)
-                       : INSIST(order, "DEL", key)) == NULL)
-        return COMMAND_UNDECIDED;
-    replace(&order->stored, text);
-    return COMMAND_GOOD;
+    for (; code == COMMAND_GOOD && ocf_now_ms() < until_ms; poll(NULL, 0, 10)) {
+        record_store_close(group);
+        if (GROUP_QUERY(order_store(order), "WATCH", key) == NULL ||
+            GROUP_ASK(group, "GET", key) == NULL)
+            continue;
+        if (strcmp(now = record_store_text(group->reply), text) == 0) {
+            replace(&order->stored, text);
+            record_store_close(group);
+            return COMMAND_GOOD;
+        }
+        if (strcmp(now, order->stored) != 0)
+            break;
+        if (GROUP_ASK(group, "MULTI") != NULL &&
+            GROUP_ASK(group, *text != '\0' ? "SET" : "DEL", key,
+                      *text != '\0' ? text : NULL) != NULL)
+            GROUP_ASK(group, "EXEC");
+    }
+    record_store_close(group);
+    return code != COMMAND_GOOD
+               ? code
+               : report_failure(COMMAND_UNDECIDED,
+                                "the replica group has not stored the "
+                                "progress; repeat the command");
 }
 
 int order_note(struct order *order, const char *key, const char *text)
@@ -220,9 +271,10 @@ static void send_request(struct order *order, const char *node,
                    order->name, exchange->id);
     if (*exchange->ticket != '\0') {
         ORDER_WIRE_ADD(&message, exchange->ticket,
-                       tree_get_text(order->resource, "agent"),
-                       order->renewer != 0 ? order->holder : "",
-                       RULES_NUMBER(order->timeout_s));
+                       tree_get_text(order->resource, "agent"));
+        if (order->renewer != 0)
+            buf_printf(&message.texts, "%s%08x", order->holder, order->steps);
+        ORDER_WIRE_ADD(&message, "", RULES_NUMBER(order->timeout_s));
         json_object_foreach (order->parameters, name, value) {
             buf_printf(&message.texts, "OCF_RESKEY_%s=", name);
             ORDER_WIRE_ADD(&message, json_string_value(value));
@@ -329,6 +381,10 @@ int order_step(struct order *order, const char *nodes, const char *const *words)
         order_wire_new_id(exchanges[count].id);
         exchanges[count].heard_ms = began_ms;
     }
+    if (count == 0)
+        code = report_failure(COMMAND_FAILED, "no node can perform %s now",
+                              *words);
+    order->steps++;
     for (bool waits = true; waits;) {
         fflush(stdout);
         poll(NULL, 0, ocf_now_ms() < began_ms + RESEND_MS ? 10 : PAUSE_MS);
@@ -354,22 +410,27 @@ int order_step(struct order *order, const char *nodes, const char *const *words)
 /* With other parameters than Pacemaker's, a step could work on other data. */
 static int check_steps(const struct order *order)
 {
-    char path[1024];
+    static const char unusual[] =
+        "[instance_attributes[rule or .//@id-ref or nvpair/@value='lrm://' or "
+        "nvpair/@name=preceding-sibling::instance_attributes/nvpair/@name] or "
+        "ancestor::*/instance_attributes/nvpair[not(contains(@name,'-') or "
+        "@name='notify' or @name='interleave')]]";
 
     if (!order_wire_has_key())
         return report_failure(COMMAND_BAD_SETUP,
                               "this command needs Corosync's key, %s",
                               paths_corosync_key());
-    snprintf(path, sizeof path,
-             "//primitive[@id='%s']/instance_attributes[rule or @id-ref]",
-             order->name);
-    if (run_tool((const char *[]){"cibadmin", "--query", "--xpath", path, NULL},
-                 RUN_ASK_MS, NULL) == 0)
-        return report_failure(COMMAND_UNSAFE,
-                              "%s gets parameters by a rule or a reference, "
-                              "which this command cannot follow",
-                              order->name);
-    return COMMAND_GOOD;
+    const int code = query_cib(order, unusual, NULL);
+    if (code == COMMAND_GOOD)
+        return report_failure(
+            COMMAND_UNSAFE,
+            "%s gets parameters from a rule, a reference, a second set or its "
+            "clone, which this command cannot follow",
+            order->name);
+    return code == COMMAND_NO_SUCH
+               ? COMMAND_GOOD
+               : report_failure(COMMAND_NO_CLUSTER,
+                                "Pacemaker does not answer");
 }
 
 int order_open(struct order *order, const struct call *call,
@@ -395,6 +456,7 @@ int order_open(struct order *order, const struct call *call,
                               order->name);
     tree_string(order->parameters, "CRM_meta_clone_max",
                 RULES_NUMBER(cluster_instances(cluster, resource)));
+    query_cib(order, "/instance_attributes", &order->given);
     order_wire_new_id(order->holder);
     record_store_open(&order->store, group, order->name, 0);
     snprintf(order->store.path, sizeof order->store.path, "%s/%s.sock",
@@ -418,4 +480,5 @@ void order_close(struct order *order)
     json_decref(order->parameters);
     json_decref(order->notes);
     free(order->stored);
+    free(order->given);
 }

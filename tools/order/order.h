@@ -14,7 +14,8 @@
  *
  * INVARIANTS (tests/tool/order)
  *   One command at a time changes a database. A node performs its steps one at a time.
- *   A step that has begun continues if the command is interrupted, so a repetition waits for it.
+ *   A step that has begun continues if the command is interrupted, so order_hold waits for it.
+ *   A step that was lost does not begin after a later one.
  *
  * NOT HERE
  *   The messages, and why only root can give or read an order: order_wire.h.
@@ -61,6 +62,8 @@ struct order {
     json_t *notes;
     char *stored; /* ORDER_KEY, as last seen */
     char holder[ORDER_ID_BYTES];
+    char *given; /* the resource's parameters at order_open, as XML */
+    unsigned steps;
     bool begun;
     pid_t renewer;
 };

@@ -30,7 +30,8 @@ const char *order_wire_next(struct order_message *message)
     return text;
 }
 
-/* Not cluster_secret, which the servers' users and backups have. */
+/* Not cluster_secret, which the servers' users and backups have. As HMAC's key, a long
+ * secret would be replaced by its checksum, which people may print. */
 static bool derive_key(uint8_t key[KEY_BYTES])
 {
     static const uint8_t purpose[] = "hotwarm.order.1";
@@ -38,8 +39,8 @@ static bool derive_key(uint8_t key[KEY_BYTES])
     const int fd = open(paths_corosync_key(), O_RDONLY | O_CLOEXEC);
     const bool good = fd >= 0 &&
                       read(fd, secret, sizeof secret) == sizeof secret &&
-                      HMAC(EVP_sha256(), secret, sizeof secret, purpose,
-                           sizeof purpose, key, NULL) != NULL;
+                      HMAC(EVP_sha256(), purpose, sizeof purpose, secret,
+                           sizeof secret, key, NULL) != NULL;
 
     if (fd >= 0)
         close(fd);

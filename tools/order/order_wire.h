@@ -8,8 +8,9 @@
  *      step RESOURCE ID TICKET AGENT HOLDER SECONDS      working BEAT TEXT
  *           VARIABLE=VALUE… "" STEP ARGUMENT…            ended CODE TEXT OUTPUT
  *
- *   HOLDER is the command's value of ORDER_HOLDER_KEY, or "". ORDER_KEY has "KIND MESSAGE", with the
- *   names and texts of the notes.
+ *   HOLDER is the command's value of ORDER_HOLDER_KEY and the step's number, or "". ORDER_KEY has
+ *   "KIND MESSAGE", with the names and texts of the notes. Others can delete that, or put an earlier one
+ *   back, so a destructive step must also check its node's state.
  *
  * INVARIANTS (tests/tool/order)
  *   Others can write to the replica group. So each message is sealed with AES-256-GCM, for its own key or

@@ -1,6 +1,7 @@
 #include "agents/database/support/order_step.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <fnmatch.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -70,6 +71,7 @@ int order_step_perform(struct order_call call)
     size_t size = 0;
     int code = OCF_ERR_ARGS;
 
+    fcntl(ORDER_STEP_LOCK_FD, F_SETFD, FD_CLOEXEC);
     while (getdelim(&word, &size, '\0', stdin) > 0)
         argv_add(&words, "%s", word);
     if (words.count > 0) {

@@ -20,6 +20,9 @@
 
 #include "agents/database/driver.h"
 
+/* Other steps wait while it is open. */
+enum { ORDER_STEP_LOCK_FD = 100 };
+
 struct action;
 
 struct order_call {
