@@ -67,6 +67,11 @@ static enum stall_state state_of(pid_t pid, pid_t thread)
                         : STALL_NONE;
 }
 
+enum stall_state stall_state_of(pid_t pid)
+{
+    return state_of(pid, pid);
+}
+
 static void look_at_thread(pid_t pid, pid_t thread, struct stall *stall)
 {
     enum stall_state state = state_of(pid, thread);

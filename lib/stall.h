@@ -41,6 +41,9 @@ struct stall {
  * stuck. */
 void stall_look(pid_t pid, struct stall *stall);
 
+/* Of that process' first thread alone. */
+enum stall_state stall_state_of(pid_t pid);
+
 /* One that sleeps or is busy becomes STALL_FULL if its working directory has no free space.
  * Database servers work in the directory of their data. */
 void stall_look_at_disk(struct stall *stall);

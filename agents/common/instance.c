@@ -370,6 +370,18 @@ static unsigned kill_server(int fd)
     return hit;
 }
 
+static bool is_stopped_or_busy(int fd)
+{
+    struct ucred peer;
+    socklen_t len = sizeof peer;
+
+    if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &len) != 0)
+        return false;
+    const enum stall_state state = stall_state_of(peer.pid);
+
+    return state == STALL_STOPPED || state == STALL_BUSY;
+}
+
 bool instance_kill_hung(const struct instance *instance, uint64_t ms)
 {
     enum { ROUND_MS = 250 };
@@ -379,7 +391,7 @@ bool instance_kill_hung(const struct instance *instance, uint64_t ms)
     if (!say(instance, "status\n", &fd) || fd < 0)
         return false;
     for (uint64_t i = 0; hangs && i < ms / ROUND_MS; i++)
-        hangs = !supervisor_gone(fd, ROUND_MS);
+        hangs = !supervisor_gone(fd, ROUND_MS) && is_stopped_or_busy(fd);
     hangs = hangs && kill_server(fd) > 0;
     close(fd);
     return hangs;

@@ -111,7 +111,8 @@ void instance_group_stalls(const char *run_dir, const char *group,
                            struct stall *stall);
 
 /* Kills a supervisor that leaves a question unanswered for `ms`, and so its daemon. A pause of the whole
- * node does not count. True: it was killed. */
+ * node does not count. One that waits, as for a disk or for syslog, is spared: its successor would wait too.
+ * True: it was killed. */
 bool instance_kill_hung(const struct instance *instance, uint64_t ms);
 
 /* Ends it: asks the supervisor; kills what is left at `kill_ms`. True once
