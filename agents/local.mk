@@ -62,6 +62,8 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/common/nodes.c agents/common/nodes.h \
 	agents/common/order_listener.c agents/common/order_listener.h \
 	agents/common/paths.h \
+	agents/common/restart_list.c agents/common/restart_list.h \
+	agents/common/started.c agents/common/started.h \
 	agents/common/probe_history.c agents/common/probe_history.h \
 	agents/common/program.c agents/common/program.h \
 	agents/common/runfile.c agents/common/runfile.h \
@@ -153,6 +155,8 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/actions/link_keeper.c agents/database/actions/link_keeper.h \
 	agents/database/site/link_protocol.h \
 	agents/replica/arguments.c agents/replica/arguments.h \
+	agents/replica/departed.c agents/replica/departed.h \
+	agents/replica/marks.h \
 	agents/replica/preferred.c agents/replica/preferred.h \
 	agents/replica/replica.c \
 	agents/replica/replica_param.c agents/replica/replica_param.h \

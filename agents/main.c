@@ -12,6 +12,8 @@
 #include "agents/common/netns.h"
 #include "agents/common/paths.h"
 #include "agents/common/probe_history.h"
+#include "agents/common/restart_list.h"
+#include "agents/common/started.h"
 #include "agents/vip/keeper.h"
 #include "lib/groups.h"
 #include "lib/now.h"
@@ -113,9 +115,14 @@ static int run(const struct ocf_agent *agent, int argc, char **argv)
 
     groups_keep_in(paths_run_dir(), strcmp(action, "start") == 0 ||
                                         strcmp(action, "validate-all") == 0);
+    restart_list_tend(agent, action);
     accepted_begin(&accepted, agent, action);
+    started_begin(agent, action);
     code = ocf_main(agent, argc, argv, count_overdue, &call);
+    if (code == OCF_SUCCESS || strcmp(action, "start") != 0)
+        started_end(agent, action);
     code = first_monitor(action, accepted_end(&accepted, code));
+    buf_free(&accepted.given);
     probe_history_note(action, code);
     if (can_count(&call))
         tally_ended(&call, code, now_us() - began_us);

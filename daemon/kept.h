@@ -18,7 +18,7 @@
 #include "daemon/lease/lease.h"
 
 /* Raise it with any change of these fields, or of their own fields. */
-enum { KEPT_LAYOUT = 1 };
+enum { KEPT_LAYOUT = 2 };
 
 struct kept {
     uint32_t layout, bytes;

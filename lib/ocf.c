@@ -449,6 +449,15 @@ static int refuse_clash(const struct ocf *ocf)
     return refusal(ocf);
 }
 
+bool ocf_defers_changes(const struct ocf_agent *agent)
+{
+    for (size_t i = 0; i < agent->param_count; i++) {
+        if ((agent->params[i].flags & OCF_AT_START) != 0)
+            return true;
+    }
+    return false;
+}
+
 /* --- dispatch --- */
 
 const struct ocf_action *ocf_find_action(const struct ocf_agent *agent,

@@ -76,7 +76,9 @@ enum ocf_param_flag {
     OCF_RELOADABLE = 4, /* reload-agent suffices for a change */
     /* The resource is safe without it, so only validate-all refuses a bad value. The monitor
      * has to report that: ocf_explain_dispensable. */
-    OCF_DISPENSABLE = 8
+    OCF_DISPENSABLE = 8,
+    /* Pacemaker restarts nothing for a change, which takes effect at each instance's next start. */
+    OCF_AT_START = 16
 };
 
 struct ocf_param {
@@ -91,6 +93,12 @@ struct ocf_param {
     const char *shortdesc;
     const char *longdesc;
 };
+
+/* As the metadata tell Pacemaker. */
+static inline bool ocf_is_reloadable(const struct ocf_param *param)
+{
+    return (param->flags & (OCF_RELOADABLE | OCF_AT_START)) != 0;
+}
 
 struct ocf;
 struct stall;
@@ -125,6 +133,9 @@ struct ocf_agent {
     void (*stalls)(const struct ocf *ocf, struct stall *stall);
     const void *kind; /* what actions that several agents share have to know */
 };
+
+/* Whether it has a parameter with OCF_AT_START. */
+bool ocf_defers_changes(const struct ocf_agent *agent);
 
 enum ocf_role { OCF_ROLE_UNKNOWN = 0, OCF_ROLE_UNPROMOTED, OCF_ROLE_PROMOTED };
 

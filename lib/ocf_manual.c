@@ -41,6 +41,8 @@ static void put_param(FILE *out, const struct ocf_param *param)
         fprintf(out, "Default: %s.\n", param->fallback);
     if ((param->flags & OCF_RELOADABLE) != 0)
         fputs("Pacemaker applies a change without a restart.\n", out);
+    if ((param->flags & OCF_AT_START) != 0)
+        fputs("A change waits for hotwarm restart.\n", out);
 }
 
 static void put_action(FILE *out, const struct ocf_action *action)

@@ -119,8 +119,7 @@ static void put_param(FILE *out, const struct ocf_param *param)
     }
     put_attribute(out, "required",
                   (param->flags & OCF_REQUIRED) != 0 ? "1" : "0");
-    put_attribute(out, "reloadable",
-                  (param->flags & OCF_RELOADABLE) != 0 ? "1" : "0");
+    put_attribute(out, "reloadable", ocf_is_reloadable(param) ? "1" : "0");
     fputs(">\n", out);
     put_descriptions(out, param->longdesc, param->shortdesc);
     put_content(out, param);

@@ -47,6 +47,7 @@ int control_parse(const char *line, enum control_request *request,
         {"started", CONTROL_STARTED, false},
         {"tuned", CONTROL_TUNED, true},
         {"warn", CONTROL_WARN, true},
+        {"metrics", CONTROL_METRICS, true},
         {"managed", CONTROL_MANAGED, false},
     };
     size_t len = strcspn(line, " ");
@@ -105,6 +106,9 @@ static void control_on_asked(void *context, struct lines_asker *asker,
         break;
     case CONTROL_WARN:
         calls->warn(control->context, rest);
+        break;
+    case CONTROL_METRICS:
+        calls->metrics(control->context, rest);
         break;
     case CONTROL_REFRESH:
         calls->refresh(control->context);

@@ -18,6 +18,8 @@
  *     warn TEXT   what Pacemaker is to show as why while the daemon has nothing to
  *                 say there; "warn" alone takes it back. "started" tells it too,
  *                 as "warned TEXT"
+ *     metrics ADDRESS  serves the metrics there from now on; without one, nowhere. "started"
+ *                 always has such a line
  *     managed     "managed yes", "managed no" or "managed unknown", as Pacemaker
  *                 has it, then "ok"
  *
@@ -51,6 +53,7 @@ struct control_calls {
     void (*started)(void *context, struct buf *lines);
     void (*tuned)(void *context, const char *text);
     void (*warn)(void *context, const char *text);
+    void (*metrics)(void *context, const char *address);
     void (*managed)(void *context); /* then control_answer_managed */
 };
 
@@ -76,10 +79,11 @@ enum control_request {
     CONTROL_STARTED,
     CONTROL_TUNED,
     CONTROL_WARN,
+    CONTROL_METRICS,
     CONTROL_MANAGED
 };
 
-/* What a line asks for; *rest is what follows "tuned" or "warn". 0; or RESULT_MALFORMED. */
+/* What a line asks for; *rest is what follows its first word. 0; or RESULT_MALFORMED. */
 int control_parse(const char *line, enum control_request *request,
                   uint64_t *grace_ms, const char **rest);
 

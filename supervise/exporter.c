@@ -1,6 +1,7 @@
 #include "supervise/exporter.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 enum { PAUSE_MIN_MS = 1000, PAUSE_MAX_MS = 64000, USUAL_LINES = 4 };
@@ -46,8 +47,8 @@ static void exporter_run(void *context)
     struct exporter *exporter = context;
     const struct options *options = exporter->options;
     const char *argv[] = {
-        options->tool,    "metrics",   "--wait",         "--listen",
-        options->metrics, "--run-dir", options->run_dir, NULL};
+        options->tool,     "metrics",   "--wait",         "--listen",
+        exporter->address, "--run-dir", options->run_dir, NULL};
 
     helper_free(exporter->helper);
     exporter->started_ms = timer_now_ms();
@@ -66,6 +67,14 @@ void exporter_start(struct exporter *exporter, qb_loop_t *loop,
         .restart = {.loop = loop, .fire = exporter_run, .context = exporter},
         .pause_ms = PAUSE_MIN_MS};
     if (options->metrics != NULL)
+        exporter_move(exporter, options->metrics);
+}
+
+void exporter_move(struct exporter *exporter, const char *address)
+{
+    exporter_stop(exporter);
+    snprintf(exporter->address, sizeof exporter->address, "%s", address);
+    if (*address != '\0')
         exporter_run(exporter);
 }
 

@@ -22,6 +22,7 @@
 
 struct exporter {
     const struct options *options;
+    char address[128]; /* "": none */
     struct helper *helper;
     struct timer restart;
     uint64_t started_ms, pause_ms;
@@ -32,5 +33,8 @@ struct exporter {
 void exporter_start(struct exporter *exporter, qb_loop_t *loop,
                     const struct options *options);
 void exporter_stop(struct exporter *exporter);
+
+/* From now on it serves there; "": nowhere. */
+void exporter_move(struct exporter *exporter, const char *address);
 
 #endif

@@ -375,6 +375,7 @@ static void life_on_started(void *context, struct buf *lines)
 
     for (; *arguments != NULL; arguments++)
         buf_printf(lines, "%s\n", *arguments);
+    buf_printf(lines, "metrics %s\n", life->settings.exporter->address);
     if (life->tuned[0] != '\0')
         buf_printf(lines, "tuned %s\n", life->tuned);
     if (life->warning[0] != '\0')
@@ -396,6 +397,13 @@ static void life_on_warn(void *context, const char *text)
 
     snprintf(life->warning, sizeof(life->warning), "%s", text);
     show_why(life);
+}
+
+static void life_on_metrics(void *context, const char *address)
+{
+    const struct life *life = context;
+
+    exporter_move(life->settings.exporter, address);
 }
 
 static void life_on_told(void *context, const char *answer)
@@ -423,6 +431,7 @@ static const struct control_calls control_calls = {.stop = life_on_stop,
                                                    .started = life_on_started,
                                                    .tuned = life_on_tuned,
                                                    .warn = life_on_warn,
+                                                   .metrics = life_on_metrics,
                                                    .managed = life_on_managed};
 
 static const struct fencing_calls fencing_calls = {.marked = life_on_marked,

@@ -43,6 +43,7 @@
 #include <qb/qbloop.h>
 
 #include "supervise/child.h"
+#include "supervise/exporter.h"
 #include "supervise/launch.h"
 #include "supervise/options.h"
 #include "supervise/sockets.h"
@@ -53,6 +54,7 @@ struct life_settings {
     const struct options *options;
     const char *node;
     const struct child_settings *child;
+    struct exporter *exporter;
     struct sockets *sockets; /* removed at the end */
     struct launch *launch;   /* told how the start went */
     int *lock_fd;            /* closed at the end and set to -1 */

@@ -95,6 +95,7 @@ static int begin(struct supervisor *supervisor)
     struct life_settings settings = {.options = &supervisor->options,
                                      .node = supervisor->node,
                                      .child = &supervisor->child,
+                                     .exporter = &supervisor->exporter,
                                      .sockets = &supervisor->sockets,
                                      .launch = &supervisor->launch,
                                      .lock_fd = &supervisor->lock_fd};

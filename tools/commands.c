@@ -16,6 +16,7 @@
     F(metrics)                                                                 \
     /* changing */                                                             \
     F(setup)                                                                   \
+    F(nodes)                                                                   \
     F(switchover)                                                              \
     F(site)                                                                    \
     F(config)                                                                  \

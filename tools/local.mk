@@ -31,6 +31,8 @@ libadmin_a_SOURCES = \
 	tools/commands/remove_voter.c \
 	tools/commands/reset.c \
 	tools/commands/restart.c tools/commands/restart.h \
+	tools/commands/nodes.c \
+	tools/commands/ready.c tools/commands/ready.h \
 	tools/commands/restore.c \
 	tools/setup/setup.c \
 	tools/setup/setup_cib.c tools/setup/setup_cib.h \

@@ -28,7 +28,7 @@ static void list_values(const struct ocf_agent *agent, struct buf *text)
     for (size_t i = 0; i < agent->param_count; i++) {
         const char *value;
 
-        if ((agent->params[i].flags & OCF_RELOADABLE) == 0)
+        if (!ocf_is_reloadable(&agent->params[i]))
             continue;
         snprintf(name, sizeof name, "OCF_RESKEY_%s", agent->params[i].name);
         value = getenv(name);
@@ -82,7 +82,7 @@ void accepted_begin(struct accepted *accepted, const struct ocf_agent *agent,
         else
             set_values(&given);
     }
-    buf_free(&given);
+    accepted->given = given;
     buf_free(&kept);
 }
 
@@ -125,12 +125,9 @@ static bool may_be_restart(void)
 static void keep(const struct accepted *accepted)
 {
     char unused[OCF_REASON_MAX];
-    struct buf text = {0};
 
-    list_values(accepted->agent, &text);
     if (places_run_dir(paths_run_dir(), unused, sizeof unused) == 0)
-        callback_store(accepted->path, &text);
-    buf_free(&text);
+        callback_store(accepted->path, &accepted->given);
 }
 
 /* As Pacemaker finds a new resource, which may have the name of a deleted one. */

@@ -17,6 +17,7 @@
 
 #include <limits.h>
 
+#include "lib/buf.h"
 #include "lib/ocf.h"
 
 struct accepted {
@@ -24,6 +25,7 @@ struct accepted {
     const char *action;
     char path[PATH_MAX]; /* "": this call is not concerned */
     enum { ACCEPTED_GOOD, ACCEPTED_REPLACED, ACCEPTED_BAD } values;
+    struct buf given; /* before started.h has changed the environment */
     char why[OCF_REASON_MAX + 1];
 };
 
@@ -31,7 +33,7 @@ struct accepted {
 void accepted_begin(struct accepted *accepted, const struct ocf_agent *agent,
                     const char *action);
 
-/* Returns the code for Pacemaker. */
+/* Returns the code for Pacemaker. The caller then frees `given`. */
 int accepted_end(const struct accepted *accepted, int code);
 
 #endif

@@ -15,11 +15,16 @@ enum { DELETE_MS = 1500 }; /* an action keeps 2 s of its time-out in reserve */
 
 #define RESTORING_FEATURE_SET "3.18"
 
-void probe_history_delete(void)
+bool probe_history_is_editable(void)
 {
     const char *features = getenv("OCF_RESKEY_crm_feature_set");
 
-    if (features != NULL && strverscmp(features, RESTORING_FEATURE_SET) >= 0)
+    return features == NULL || strverscmp(features, RESTORING_FEATURE_SET) < 0;
+}
+
+void probe_history_delete(void)
+{
+    if (!probe_history_is_editable())
         return;
     cib_delete("/cib/status//lrm_resource[@provider='hotwarm']/lrm_rsc_op"
                "[@id=concat(../@id, '_last_failure_0')][@operation='monitor']"

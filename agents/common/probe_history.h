@@ -14,11 +14,14 @@
 #ifndef HOTWARM_AGENTS_COMMON_PROBE_HISTORY_H
 #define HOTWARM_AGENTS_COMMON_PROBE_HISTORY_H
 
+#include <stdbool.h>
+
 /* After each action, with its exit code. */
 void probe_history_note(const char *action, int code);
 
 /* Pacemaker writes the entries again when it elects a DC. Deleting one aborts the transition.
  * Does nothing from feature set 3.18 on: in Pacemaker 3.0, a deletion causes such an election. */
 void probe_history_delete(void);
+bool probe_history_is_editable(void);
 
 #endif

@@ -7,6 +7,7 @@
 #include "agents/common/argv.h"
 #include "agents/common/names.h"
 #include "agents/common/nodes.h"
+#include "agents/common/started.h"
 #include "agents/database/rules/node_list.h"
 #include "agents/database/site/link.h"
 #include "lib/lease_limits.h"
@@ -52,10 +53,19 @@ static inline unsigned database_param_report_delay_ms(const struct ocf *ocf)
     return strcmp(ocf_text(ocf, DATABASE_FAILOVER), "fast") == 0 ? 400 : 0;
 }
 
+/* The server was started in the other mode of replication. Commits then wait for no standby: either
+ * that is wanted, or the server lacks the options that make them wait. */
+static inline bool database_param_mode_is_pending(void)
+{
+    return node_list_has(started_pending(), "rep_mode") ||
+           node_list_has(started_pending(), "sync");
+}
+
 /* WAITS and "async" are its choices. */
 #define DATABASE_PARAM_SYNC(NAME, WAITS)                                       \
     {                                                                          \
-        .name = (NAME), .type = OCF_TYPE_SELECT, .fallback = (WAITS),          \
+        .name = (NAME), .type = OCF_TYPE_SELECT, .flags = OCF_AT_START,        \
+        .fallback = (WAITS),                                                   \
         .choices = (const char *const[]){WAITS, "async", NULL},                \
         .shortdesc = "Whether a write waits for a standby",                    \
         .longdesc = WAITS ": a commit returns when a standby has it too, so "  \
@@ -109,26 +119,27 @@ static inline unsigned database_param_report_delay_ms(const struct ocf *ocf)
 /* More options for the server; EXAMPLE is one. */
 #define DATABASE_PARAM_OPTIONS(NAME, EXAMPLE)                                  \
     {                                                                          \
-        .name = (NAME), .type = OCF_TYPE_STRING, .accepts = argv_is_text,      \
-        .allowed = ARGV_TEXT_ALLOWED,                                          \
+        .name = (NAME), .type = OCF_TYPE_STRING, .flags = OCF_AT_START,        \
+        .accepts = argv_is_text, .allowed = ARGV_TEXT_ALLOWED,                 \
         .shortdesc = "More options for the server",                            \
         .longdesc = "For example " EXAMPLE                                     \
                     ". The options that replication needs take precedence."    \
     }
 
 /* A path; without a FALLBACK, LONG describes the default. */
-#define DATABASE_PARAM_PATH(NAME, FALLBACK, SHORT, LONG)                       \
+#define DATABASE_PARAM_PATH(NAME, FLAGS, FALLBACK, SHORT, LONG)                \
     {                                                                          \
         .name = (NAME), .type = OCF_TYPE_STRING, .fallback = (FALLBACK),       \
-        .accepts = names_is_path, .allowed = "an absolute path",               \
-        .shortdesc = (SHORT), .longdesc = (LONG)                               \
+        .flags = (FLAGS), .accepts = names_is_path,                            \
+        .allowed = "an absolute path", .shortdesc = (SHORT),                   \
+        .longdesc = (LONG)                                                     \
     }
 
 /* What another agent needs, and this one does not; LONG explains why. */
 #define DATABASE_PARAM_UNUSED(NAME, FALLBACK, LONG)                            \
     {                                                                          \
         .name = (NAME), .type = OCF_TYPE_STRING, .fallback = (FALLBACK),       \
-        .shortdesc = "Not used",                                               \
+        .flags = OCF_RELOADABLE, .shortdesc = "Not used",                      \
         .longdesc = LONG " The parameter is accepted so that you can keep "    \
                          "the command of another agent."                       \
     }

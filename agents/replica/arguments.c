@@ -98,14 +98,23 @@ static unsigned preference(const struct ocf *ocf)
     return place == 0 ? 0 : named - place + 1;
 }
 
-static int64_t max_backlog(const struct ocf *ocf)
+/* A replica that still answers local reads must not become lazy. */
+static int64_t max_backlog(const struct ocf *ocf, const char *lines)
 {
-    return strcmp(ocf_text(ocf, REPLICA_APPLY), "lazy") == 0
+    return strcmp(ocf_text(ocf, REPLICA_APPLY), "lazy") == 0 &&
+                   strstr(lines, "--reads=local\n") == NULL
                ? ocf_number(ocf, REPLICA_MAX_BACKLOG)
                : 0;
 }
 
-void arguments_tuning(const struct ocf *ocf, char verb[INSTANCE_VERB_MAX])
+/* Programs of earlier releases cannot change their voters or metrics, and lack this line. */
+static bool is_adjustable(const char *lines)
+{
+    return strstr(lines, "\nmetrics ") != NULL;
+}
+
+void arguments_tuning(const struct ocf *ocf, const char *lines,
+                      char verb[INSTANCE_VERB_MAX])
 {
     snprintf(verb, INSTANCE_VERB_MAX,
              "TUNE preference %u failback %s failback_delay %" PRId64
@@ -113,38 +122,66 @@ void arguments_tuning(const struct ocf *ocf, char verb[INSTANCE_VERB_MAX])
              " promoted_max %" PRId64,
              preference(ocf), ocf_text(ocf, REPLICA_FAILBACK),
              ocf_number(ocf, REPLICA_FAILBACK_DELAY),
-             ocf_number(ocf, REPLICA_MAXLAG), max_backlog(ocf),
+             ocf_number(ocf, REPLICA_MAXLAG), max_backlog(ocf, lines),
              ocf_meta("promoted_max", 1));
+    if (is_adjustable(lines))
+        snprintf(verb + strlen(verb), INSTANCE_VERB_MAX - strlen(verb),
+                 " voters %" PRId64, expected_voters(ocf));
 }
 
 /* --- what one was started with --- */
 
-/* Whether a change of this argument (--NAME=VALUE) is the user's. */
-static bool counts(const struct ocf *ocf, const char *argument)
+/* The parameter that an argument (--NAME=VALUE) comes from; NULL: it is not the user's. */
+static const struct ocf_param *source_of(const struct ocf *ocf,
+                                         const char *argument)
 {
-    if (strncmp(argument, "--expected-voters=", 18) == 0)
-        return ocf_given(ocf, REPLICA_EXPECTED_VOTERS);
-    return strncmp(argument, "--instances=", 12) != 0 &&
-           strncmp(argument, "--resource=", 11) != 0;
+    char name[ARGUMENT_BYTES], *dash;
+
+    snprintf(name, sizeof name, "%.*s", (int)strcspn(argument + 2, "="),
+             argument + 2);
+    while ((dash = strchr(name, '-')) != NULL)
+        *dash = '_';
+    for (size_t i = 0; i < REPLICA_PARAMS; i++) {
+        if (strcmp(name, i == REPLICA_GROUP ? "group"
+                                            : replica_params[i].name) == 0 &&
+            (i != REPLICA_EXPECTED_VOTERS || ocf_given(ocf, i)))
+            return &replica_params[i];
+    }
+    return NULL;
+}
+
+static enum arguments_change change_of(const struct ocf_param *param,
+                                       const char *lines)
+{
+    if (!ocf_is_reloadable(param))
+        return ARGUMENTS_FIXED;
+    return (param->flags & OCF_RELOADABLE) != 0 && is_adjustable(lines)
+               ? ARGUMENTS_APPLIED
+               : ARGUMENTS_PENDING;
 }
 
 bool arguments_differ(const struct ocf *ocf, const char *lines,
-                      char was[ARGUMENT_BYTES], char wanted[ARGUMENT_BYTES])
+                      enum arguments_change least, char names[ARGUMENT_BYTES])
 {
+    char head[ARGUMENT_BYTES], was[ARGUMENT_BYTES];
     struct argv argv = {0};
-    bool differ = false;
 
+    names[0] = '\0';
     arguments_fill(ocf, &argv);
-    for (size_t i = 1; !differ && i < argv.count; i++) {
-        size_t len = strcspn(argv.words[i], "=") + 1;
+    for (size_t i = 1; i < argv.count; i++) {
+        const struct ocf_param *param = source_of(ocf, argv.words[i]);
+        const size_t len = strcspn(argv.words[i], "=") + 1,
+                     used = strlen(names);
 
-        snprintf(wanted, ARGUMENT_BYTES, "%s", argv.words[i]);
-        snprintf(was, ARGUMENT_BYTES, "%.*s", (int)len, wanted);
-        differ = instance_field(lines, was, was + len, ARGUMENT_BYTES - len) &&
-                 strcmp(was, wanted) != 0 && counts(ocf, wanted);
+        snprintf(head, sizeof head, "%.*s", (int)len, argv.words[i]);
+        if (param != NULL && change_of(param, lines) >= least &&
+            instance_field(lines, head, was, sizeof was) &&
+            strcmp(was, argv.words[i] + len) != 0)
+            snprintf(names + used, ARGUMENT_BYTES - used, "%s%s",
+                     used > 0 ? " " : "", param->name);
     }
     argv_free(&argv);
-    return differ;
+    return names[0] != '\0';
 }
 
 bool arguments_tuned(const char *lines, const char *verb)

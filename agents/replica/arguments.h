@@ -35,15 +35,21 @@ void arguments_state_dir(const struct ocf *ocf, char dir[REPLICA_DIR_BYTES]);
 /* Adds the command line of hotwarm-supervise. */
 void arguments_fill(const struct ocf *ocf, struct argv *argv);
 
-void arguments_tuning(const struct ocf *ocf, char verb[INSTANCE_VERB_MAX]);
+/* `lines`: the supervisor's answer to "started". */
+void arguments_tuning(const struct ocf *ocf, const char *lines,
+                      char verb[INSTANCE_VERB_MAX]);
 
-/* Whether one that was started with `lines` (the answer to "started") has to be
- * started anew; then *was and *wanted say for which argument. What only one of
- * the two knows is none: the programs may be of different versions. Nor is the
- * number of instances, nor that of voters where nobody set it: they follow the
- * number of nodes, and matter only where a group is created. */
+enum arguments_change {
+    ARGUMENTS_APPLIED, /* while the replica runs */
+    ARGUMENTS_PENDING, /* until hotwarm restart */
+    ARGUMENTS_FIXED    /* it is not reloadable */
+};
+
+/* Whether parameters of the kind `least` or a later one have changed since the start, and their
+ * names. An argument that only one side knows does not count: the programs may be of different
+ * versions. Nor does the number of instances, nor that of voters where nobody set it. */
 bool arguments_differ(const struct ocf *ocf, const char *lines,
-                      char was[ARGUMENT_BYTES], char wanted[ARGUMENT_BYTES]);
+                      enum arguments_change least, char names[ARGUMENT_BYTES]);
 
 /* Whether one that answered `lines` was last told this. */
 bool arguments_tuned(const char *lines, const char *verb);

@@ -8,7 +8,8 @@
 
 #include "agents/common/nodes.h"
 #include "agents/common/paths.h"
-#include "agents/replica/replica_param.h"
+#include "agents/replica/arguments.h"
+#include "agents/replica/marks.h"
 
 enum { TELL_MS = 500, UNKNOWN_BYTES = 48 };
 
@@ -80,9 +81,12 @@ void preferred_tell(const struct ocf *ocf, const struct instance *instance,
                     const char *lines)
 {
     char text[PREFERRED_BYTES], shown[PREFERRED_BYTES];
-    char line[PREFERRED_BYTES + 8], answer[64];
+    char line[PREFERRED_BYTES + 8], answer[64], names[ARGUMENT_BYTES];
 
-    preferred_warning(ocf, text);
+    if (arguments_differ(ocf, lines, ARGUMENTS_PENDING, names))
+        snprintf(text, sizeof text, MARKS_PENDING "%.100s", names);
+    else
+        preferred_warning(ocf, text);
     instance_field(lines, "warned ", shown, sizeof shown);
     if (strcmp(text, shown) == 0)
         return;

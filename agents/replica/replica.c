@@ -18,6 +18,7 @@
 #include "agents/common/order_listener.h"
 #include "agents/common/paths.h"
 #include "agents/replica/arguments.h"
+#include "agents/replica/departed.h"
 #include "agents/replica/preferred.h"
 #include "agents/replica/replica_param.h"
 #include "lib/result.h"
@@ -144,14 +145,23 @@ static int look(const struct ocf *ocf, uint64_t deadline_ms)
 
 /* --- start --- */
 
+/* How the replica was started and tuned. */
+static bool ask_started(const struct instance *instance,
+                        char lines[ARGUMENTS_BYTES])
+{
+    return instance_ask_supervisor(instance, "started\n", ocf_now_ms() + ASK_MS,
+                                   lines, ARGUMENTS_BYTES);
+}
+
 /* What may change while the daemon runs. The supervisor hears it first: it then
  * keeps back for a moment how the scores move (supervise/cluster.h). */
-static int tune(const struct ocf *ocf, const struct instance *instance)
+static int tune(const struct ocf *ocf, const struct instance *instance,
+                const char *lines)
 {
     char verb[INSTANCE_VERB_MAX], line[INSTANCE_VERB_MAX + 16], answer[64];
     char why[INSTANCE_WHY_MAX];
 
-    arguments_tuning(ocf, verb);
+    arguments_tuning(ocf, lines, verb);
     snprintf(line, sizeof line, "tuned %s\n", verb);
     instance_ask_supervisor(instance, line, ocf_now_ms() + ASK_MS, answer,
                             sizeof answer);
@@ -162,6 +172,25 @@ static int tune(const struct ocf *ocf, const struct instance *instance)
                             sizeof answer);
     ocf_reason(ocf, "%s", why);
     return OCF_ERR_GENERIC;
+}
+
+/* Applies the parameters that need no restart, and has the others shown. */
+static int apply(const struct ocf *ocf, const struct instance *instance,
+                 const char *lines)
+{
+    const char *metrics = ocf_text(ocf, REPLICA_METRICS);
+    char text[INSTANCE_VERB_MAX], answer[64];
+
+    preferred_tell(ocf, instance, lines);
+    if (instance_field(lines, "metrics ", text, sizeof text) &&
+        strcmp(text, metrics) != 0) {
+        snprintf(text, sizeof text, "metrics %s\n", metrics);
+        instance_ask_supervisor(instance, text, ocf_now_ms() + ASK_MS, answer,
+                                sizeof answer);
+    }
+    arguments_tuning(ocf, lines, text);
+    return arguments_tuned(lines, text) ? OCF_SUCCESS
+                                        : tune(ocf, instance, lines);
 }
 
 /* Until STATUS answers, whoever else is there or not. */
@@ -194,6 +223,7 @@ static int await_answer(const struct ocf *ocf, const struct instance *instance)
 static int begin(const struct ocf *ocf, const struct instance *instance,
                  bool resume)
 {
+    char lines[ARGUMENTS_BYTES];
     struct argv argv = {0};
     int code;
 
@@ -205,9 +235,9 @@ static int begin(const struct ocf *ocf, const struct instance *instance,
     argv_free(&argv);
     if (code == OCF_SUCCESS)
         code = await_answer(ocf, instance);
-    if (code == OCF_SUCCESS)
-        preferred_tell(ocf, instance, "");
-    return code == OCF_SUCCESS ? tune(ocf, instance) : code;
+    if (code != OCF_SUCCESS)
+        return code;
+    return apply(ocf, instance, ask_started(instance, lines) ? lines : "");
 }
 
 static int replica_start(struct ocf *ocf)
@@ -229,22 +259,19 @@ static int replica_start(struct ocf *ocf)
  * restarts nor reloads; it only gives the new ones to its next monitor, or to
  * promote. So those see to it. */
 
-/* How the replica was started and tuned. */
-static bool ask_started(const struct instance *instance,
-                        char lines[ARGUMENTS_BYTES])
+/* A blank replica serves nobody, and would create a group with its old arguments. */
+static bool is_outdated(const struct ocf *ocf, const struct instance *instance,
+                        const char *lines)
 {
-    return instance_ask_supervisor(instance, "started\n", ocf_now_ms() + ASK_MS,
-                                   lines, ARGUMENTS_BYTES);
-}
+    char names[ARGUMENT_BYTES], role[INSTANCE_WHY_MAX];
 
-static bool is_outdated(const struct ocf *ocf, const char *lines)
-{
-    char was[ARGUMENT_BYTES], wanted[ARGUMENT_BYTES];
-
-    if (!arguments_differ(ocf, lines, was, wanted))
+    if (!arguments_differ(ocf, lines, ARGUMENTS_FIXED, names) &&
+        !(arguments_differ(ocf, lines, ARGUMENTS_APPLIED, names) &&
+          instance_value(instance, "role", ocf_now_ms() + ASK_MS, role) &&
+          strcmp(role, "blank") == 0))
         return false;
-    ocf_log(ocf, LOG_NOTICE,
-            "the replica runs with %s, but its parameters say %s", was, wanted);
+    ocf_log(ocf, LOG_NOTICE, "the replica was started before the change of %s",
+            names);
     return true;
 }
 
@@ -286,17 +313,16 @@ static bool has_typo(const struct ocf *ocf)
 static int keep_up(const struct ocf *ocf, const struct instance *instance,
                    int code)
 {
-    char verb[INSTANCE_VERB_MAX], lines[ARGUMENTS_BYTES];
+    char lines[ARGUMENTS_BYTES];
 
     if (has_typo(ocf) || !ask_started(instance, lines))
         return code;
     if (code == OCF_SUCCESS && ocf_role(ocf) != OCF_ROLE_PROMOTED &&
-        is_outdated(ocf, lines) && is_managed(ocf, instance))
+        is_outdated(ocf, instance, lines) && is_managed(ocf, instance))
         return begin_anew(ocf, instance);
-    preferred_tell(ocf, instance, lines);
-    arguments_tuning(ocf, verb);
-    if (!arguments_tuned(lines, verb) && tune(ocf, instance) != OCF_SUCCESS)
+    if (apply(ocf, instance, lines) != OCF_SUCCESS)
         return OCF_ERR_GENERIC;
+    departed_remove(ocf, instance);
     return code;
 }
 
@@ -455,7 +481,7 @@ static int catch_up(const struct ocf *ocf, const struct instance *instance,
     char voter[INSTANCE_WHY_MAX], lines[ARGUMENTS_BYTES];
     int code;
 
-    if (!ask_started(instance, lines) || !is_outdated(ocf, lines) ||
+    if (!ask_started(instance, lines) || !is_outdated(ocf, instance, lines) ||
         look(ocf, until) != OCF_SUCCESS)
         return OCF_SUCCESS;
     code = begin_anew(ocf, instance);
@@ -598,9 +624,9 @@ static int replica_reload_agent(struct ocf *ocf)
     if (code == OCF_NOT_RUNNING || code == OCF_ERR_GENERIC)
         return code;
     find_instance(ocf, &instance);
-    if (ask_started(&instance, lines))
-        preferred_tell(ocf, &instance, lines);
-    return tune(ocf, &instance);
+    /* Without an answer, the next monitor applies them. */
+    return ask_started(&instance, lines) ? apply(ocf, &instance, lines)
+                                         : OCF_SUCCESS;
 }
 
 static int validate_tls(const struct ocf *ocf)

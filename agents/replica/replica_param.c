@@ -77,6 +77,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_EXPECTED_VOTERS] =
         {.name = "expected_voters",
          .type = OCF_TYPE_INTEGER,
+         .flags = OCF_RELOADABLE,
          .min = 1,
          .max = REPLICA_VOTERS_MAX,
          .shortdesc = "Number of replicas that vote",
@@ -84,7 +85,8 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
              "How many replicas count for a majority. The group is created "
              "once this many replicas are online. The number must be more than "
              "half of clone-max. Default: clone-max if that is 1 or 2, else "
-             "the largest odd number up to clone-max."},
+             "the largest odd number up to clone-max. A lower number removes "
+             "no voter."},
     [REPLICA_PREFERRED_NODES] =
         {.name = "preferred_nodes",
          .type = OCF_TYPE_STRING,
@@ -158,6 +160,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
                      "bytes, or a number with K, M or G."},
     [REPLICA_READS] = {.name = "reads",
                        .type = OCF_TYPE_SELECT,
+                       .flags = OCF_AT_START,
                        .fallback = "linearizable",
                        .choices = read_kinds,
                        .shortdesc = "How fresh reads are",
@@ -168,6 +171,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_FENCING] =
         {.name = "fencing",
          .type = OCF_TYPE_SELECT,
+         .flags = OCF_AT_START,
          .fallback = "required",
          .choices = fencings,
          .shortdesc = "What one of two voters does when the other is lost",
@@ -178,6 +182,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_LANES] =
         {.name = "lanes",
          .type = OCF_TYPE_SELECT,
+         .flags = OCF_AT_START,
          .fallback = "auto",
          .choices = lane_kinds,
          .shortdesc = "Whether replicas connect to each other",
@@ -191,6 +196,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_LANE_PORT] =
         {.name = "lane_port",
          .type = OCF_TYPE_INTEGER,
+         .flags = OCF_AT_START,
          .min = 1024,
          .max = UINT16_MAX,
          .shortdesc = "TCP port for connections between replicas",
@@ -199,6 +205,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
              "firewall. Each group needs its own. Default: any free port."},
     [REPLICA_SOCKET_GROUP] = {.name = "socket_group",
                               .type = OCF_TYPE_STRING,
+                              .flags = OCF_AT_START,
                               .fallback = "hotwarm",
                               .accepts = is_unix_group,
                               .allowed = "the name of a Unix group",
@@ -209,6 +216,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_LISTEN] =
         {.name = "listen",
          .type = OCF_TYPE_STRING,
+         .flags = OCF_AT_START,
          .accepts = is_endpoint,
          .allowed = ENDPOINT_ALLOWED,
          .shortdesc = "Address and port for TCP clients",
@@ -221,6 +229,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_PASSWD_FILE] =
         {.name = "passwd_file",
          PATH_TYPE,
+         .flags = OCF_AT_START,
          .shortdesc = "File with the password for TCP clients",
          .longdesc =
              "Needed with listen. The first line of the file is the password. "
@@ -231,6 +240,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_TLS_CERT_FILE] =
         {.name = "tls_cert_file",
          PATH_TYPE,
+         .flags = OCF_AT_START,
          .shortdesc = "Certificate for TLS on the TCP port",
          .longdesc =
              "With this, clients of listen must use TLS. The file has the "
@@ -240,6 +250,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_TLS_KEY_FILE] =
         {.name = "tls_key_file",
          PATH_TYPE,
+         .flags = OCF_AT_START,
          .shortdesc = "Private key for TLS",
          .longdesc =
              "Needed with tls_cert_file: its key, in PEM format and without a "
@@ -248,6 +259,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_TLS_CA_CERT_FILE] =
         {.name = "tls_ca_cert_file",
          PATH_TYPE,
+         .flags = OCF_AT_START,
          .shortdesc = "Authorities for client certificates",
          .longdesc =
              "Each TCP client needs a certificate from one of the authorities "
@@ -256,6 +268,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_METRICS] =
         {.name = "metrics",
          .type = OCF_TYPE_STRING,
+         .flags = OCF_RELOADABLE,
          .accepts = endpoint_is_loopback,
          .allowed = ENDPOINT_LOOPBACK_ALLOWED,
          .shortdesc = "Loopback address and port for metrics and a page",
@@ -276,6 +289,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_MAX_MEMORY] =
         {.name = "max_memory",
          .type = OCF_TYPE_SIZE,
+         .flags = OCF_AT_START,
          .fallback = "1G",
          .min = 0,
          .max = INT64_C(1) << 50,
@@ -286,6 +300,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_TRANSFER_RATE] =
         {.name = "transfer_rate",
          .type = OCF_TYPE_SIZE,
+         .flags = OCF_AT_START,
          .fallback = "32M",
          .min = 0,
          .max = INT64_C(1) << 50,
@@ -296,6 +311,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_WRITE_TIMEOUT] =
         {.name = "write_timeout",
          .type = OCF_TYPE_TIME,
+         .flags = OCF_AT_START,
          .fallback = "10s",
          .min = 100,
          .max = 3600000,
@@ -306,6 +322,7 @@ const struct ocf_param replica_params[REPLICA_PARAMS] = {
     [REPLICA_HANG_TIMEOUT] =
         {.name = "hang_timeout",
          .type = OCF_TYPE_TIME,
+         .flags = OCF_AT_START,
          .fallback = "10s",
          .min = 2000,
          .max = 3600000,

@@ -141,6 +141,8 @@ struct core_tuning {
     uint64_t max_backlog;  /* bytes of log that a replica may leave unapplied
                               while nobody needs its state; 0: none */
     unsigned promoted_max; /* how many Pacemaker promotes */
+    unsigned
+        voters; /* replaces expected_voters once the group exists; 0: not set */
 };
 
 /* What the disk held when the process started. Zeroed: a blank disk. */

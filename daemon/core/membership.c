@@ -32,7 +32,7 @@ static bool membership_with(const struct core *core, const struct peer *peer,
         if ((old != NULL && old->present) || core_is_me(core, &former))
             return false;
         config_remove(next, &former);
-    } else if (next->count >= core->options.expected_voters) {
+    } else if (next->count >= core_wanted_voters(core)) {
         return false;
     }
     return config_add(next, &peer->uuid, peer->node) == 0;
@@ -181,7 +181,7 @@ static bool membership_may_take(const struct core *core,
     return membership_is_learner(core, peer) &&
            config_find_node(next, peer->node) < 0 &&
            next->count < core->config.count &&
-           next->count < core->options.expected_voters;
+           next->count < core_wanted_voters(core);
 }
 
 /* One whose node is gone (removal.h); a learner takes its vote by the same

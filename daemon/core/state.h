@@ -460,4 +460,11 @@ void core_refuse(struct core *core, const char *why);
 void core_leave(struct core *core); /* because Pacemaker stops it */
 bool core_is_silent(const struct core *core);
 
+/* Up to how many voters a group grows. Its creation depends on the options alone. */
+static inline unsigned core_wanted_voters(const struct core *core)
+{
+    return core->tuning.voters != 0 ? core->tuning.voters
+                                    : core->options.expected_voters;
+}
+
 #endif

@@ -25,7 +25,7 @@ static bool peer_is_able(const struct peer *peer, uint64_t format)
  * and of two voters, the offline one has no vote until it returns (pair.h). */
 static bool upgrade_leaves_nobody(const struct core *core, unsigned format)
 {
-    if (core->config.count < core->options.expected_voters)
+    if (core->config.count < core_wanted_voters(core))
         return false;
     for (size_t i = 0; i < core->peers.count; i++) {
         const struct peer *peer = &core->peers.list[i];

@@ -15,6 +15,7 @@ enum key {
     FAILBACK_DELAY,
     MAXLAG,
     MAX_BACKLOG,
+    VOTERS,
     PROMOTED_MAX,
     KEYS
 };
@@ -28,6 +29,7 @@ static const struct {
     [FAILBACK_DELAY] = {"failback_delay", 0, TUNE_YEAR_MS},
     [MAXLAG] = {"maxlag", 0, INT32_MAX},
     [MAX_BACKLOG] = {"max_backlog", 0, 1ull << 40},
+    [VOTERS] = {"voters", 1, CONFIG_MAX},
     [PROMOTED_MAX] = {"promoted_max", 1, CONFIG_MAX},
 };
 
@@ -87,7 +89,7 @@ static int refuse_key(const struct core_arg *key, struct buf *reply)
     buf_printf(reply, "-ERR TUNE does not know '");
     quote(reply, key);
     buf_printf(reply, "'; it knows preference, failback, failback_delay, "
-                      "maxlag, max_backlog and promoted_max\r\n");
+                      "maxlag, max_backlog, voters and promoted_max\r\n");
     return EINVAL;
 }
 
@@ -108,6 +110,9 @@ static void put(struct core_tuning *tuning, enum key key, uint64_t number)
         break;
     case MAX_BACKLOG:
         tuning->max_backlog = number;
+        break;
+    case VOTERS:
+        tuning->voters = (unsigned)number;
         break;
     case PROMOTED_MAX:
     case KEYS:

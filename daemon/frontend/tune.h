@@ -9,6 +9,7 @@
  *      failback_delay  milliseconds, to a year
  *      maxlag          entries; 0: no limit
  *      max_backlog     bytes, to 1 TiB; 0: all is applied at once
+ *      voters          1 to 16; the group grows to that number, and never shrinks to it
  *      promoted_max    1 to 16
  *
  *   What is not named keeps its default (core.h), so one command says all. The

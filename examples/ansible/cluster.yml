@@ -13,14 +13,15 @@
   changed_when: false
   failed_when: false
 
-- name: Check that all nodes are in a cluster, or none
-  ansible.builtin.assert:
-    that: groups.hotwarm | map('extract', hostvars, ['is_new', 'rc']) | unique | length == 1
-    fail_msg: Only some nodes are in a cluster. Add or replace a node as docs/clusters.md describes.
-    quiet: true
-  run_once: true
+- name: Sort the nodes
+  ansible.builtin.set_fact:
+    new_nodes: "{{ new }}"
+    # The node on which the cluster's commands run.
+    admin_node: "{{ (groups.hotwarm | reject('in', new) | list + new) | first }}"
+  vars:
+    new: "{{ groups.hotwarm | map('extract', hostvars) | selectattr('is_new.rc', 'eq', 0) | map(attribute='inventory_hostname') | list }}"
 
-- name: Create the cluster
+- name: Prepare the new nodes
   when: is_new.rc == 0
   block:
     - name: Delete Debian's example cluster
@@ -32,6 +33,9 @@
         stdin: "hacluster:{{ hacluster_password }}"
       no_log: true
 
+- name: Create the cluster
+  when: admin_node in new_nodes
+  block:
     - name: Log in to the nodes
       ansible.builtin.command:
         cmd: pcs host auth {{ item }} addr={{ hostvars[item].node_address }} -u hacluster
@@ -54,6 +58,7 @@
 
 - name: Set up fencing
   run_once: true
+  delegate_to: "{{ admin_node }}"
   block:
     - name: Read the configuration
       ansible.builtin.command: cibadmin --query --scope resources

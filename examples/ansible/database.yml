@@ -29,9 +29,7 @@
   ansible.builtin.systemd:
     name: postgresql
     enabled: false
-    state: "{{ omit if has_database else 'stopped' }}"
-  vars:
-    has_database: "{{ resources.stdout is search('type=.pgsql.') }}"
+    state: "{{ omit if has_database and is_new.rc != 0 else 'stopped' }}"
 
 - name: List PostgreSQL's instances
   ansible.builtin.command: pg_lsclusters --no-header
@@ -52,8 +50,11 @@
     state: reloaded
   when: access is changed and 'online' in instances.stdout
 
+- ansible.builtin.import_tasks: nodes.yml
+
 - name: Create the database, and wait until it is ready
   ansible.builtin.command: hotwarm setup pgsql {{ setup_options | map('quote') | join(' ') }} --apply --output-as=json
   register: database
   changed_when: database.rc == 0 and (database.stdout | from_json).setup.lines | length > 0
+  when: not has_database
   run_once: true

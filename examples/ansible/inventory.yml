@@ -7,6 +7,8 @@ hotwarm:
   vars:
     ansible_user: root
     ansible_pipelining: true
+    # Former hosts, which are to leave the cluster.
+    removed_nodes: []
     cluster_name: main
     corosync_token_ms: 1000
     # On the machine that runs Ansible: what packaging/deb has built.

@@ -7,6 +7,8 @@
   environment:
     DEBIAN_FRONTEND: noninteractive
     LC_ALL: C.UTF-8
+  vars:
+    has_database: "{{ resources.stdout is search('type=.pgsql.') }}"
   tasks:
     - name: Check the input
       ansible.builtin.assert:
@@ -15,9 +17,10 @@
           - ipmi_password is defined
           - query('fileglob', package_directory ~ '/hotwarm_*.deb') | length == 1
           - ansible_play_hosts | length == groups.hotwarm | length
+          - removed_nodes | default([]) | intersect(groups.hotwarm) | length == 0
         fail_msg: >-
           Set hacluster_password and ipmi_password, put the packages of one build
-          in {{ package_directory }}, and do not use --limit.
+          in {{ package_directory }}, take removed_nodes out of the hosts, and do not use --limit.
         quiet: true
       run_once: true
 

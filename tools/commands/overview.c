@@ -286,9 +286,11 @@ static void print_faults(const json_t *result)
         lost_slots_print(row, "! ");
         unfinished_print(row);
         if (tree_count(row, "members", "pending_restart") > 0)
-            text_plain(
-                "Settings of %s wait for a restart: see hotwarm status %s",
-                tree_get_text(row, "name"), tree_get_text(row, "name"));
+            text_plain("Settings of %s wait for a restart: %s %s",
+                       tree_get_text(row, "name"),
+                       tree_is(row, "agent", "replica") ? "type hotwarm restart"
+                                                        : "see hotwarm status",
+                       tree_get_text(row, "name"));
     }
 }
 

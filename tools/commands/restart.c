@@ -7,6 +7,7 @@
 #include "lib/ocf.h"
 #include "tools/commands/move.h"
 #include "tools/commands/move_check.h"
+#include "tools/commands/ready.h"
 #include "tools/commands/restart.h"
 #include "tools/facts/database.h"
 #include "tools/facts/defects.h"
@@ -42,6 +43,7 @@ static const struct usage_option options[OPTIONS] = {
 struct restart {
     const struct call *call;
     const json_t *resource;
+    const json_t *replicas; /* the group that restarts too, or alone; or NULL */
     const char *name;
     json_t *result;
     const json_t *planned; /* the database's tree when the plan was made */
@@ -189,6 +191,65 @@ static void make_plan(const struct group *group, const struct call *call,
     add_restart(result, primary_of(group));
 }
 
+/* One of two voters hands its vote over before it stops. */
+static void check_replicas(const struct restart *restart,
+                           const struct group *group, json_t *result)
+{
+    const uint64_t voters = tree_get_number(group->tree, "voters");
+
+    ready_check(restart->call, tree_get_text(group->resource, "name"), result);
+    TREE_EACH (resource, group->cluster, "resources") {
+        struct group other;
+
+        if (resource == restart->resource || cluster_is_disabled(resource) ||
+            !ready_depends_on(resource, group->resource))
+            continue;
+        group_read_for_restart(&other, group->cluster, restart->call, resource);
+        check_order(&other, restart->call, result);
+        check_defects(&other, result);
+        group_free(&other);
+    }
+    if (!cluster_is_managed(group->cluster, group->resource))
+        findings_add(result, SWITCHOVER_UNMANAGED, group->name);
+    if (voters == 1)
+        findings_add(result, RESTART_NO_STANDBY, group->name,
+                     tree_get_text(group->resource, "top"));
+    else if (voters > 2 && tree_count(group->tree, "members", "sound") <=
+                               tree_get_number(group->tree, "majority"))
+        findings_add(result, RESTART_NO_MAJORITY, group->name, group->name);
+}
+
+/* A server restarts with its node's replica. So this adds only the other nodes, those that serve last. */
+static void plan_replicas(struct restart *restart, json_t *cluster)
+{
+    const json_t *replicas = cluster_group(
+        cluster, cluster_parameter(restart->resource, "replica_group"));
+    size_t databases = 0;
+    struct group group;
+
+    if (replicas == NULL || is_refused(restart->result))
+        return;
+    group_read_resource(&group, cluster, restart->call, replicas);
+    TREE_EACH (resource, cluster, "resources")
+        databases += ready_depends_on(resource, replicas);
+    if (databases == 1 &&
+        tree_count(group.tree, "members", "pending_restart") > 0)
+        restart->replicas = replicas;
+    if (restart->replicas != NULL)
+        check_replicas(restart, &group, restart->result);
+    for (int serves = 0; restart->replicas != NULL && serves < 2; serves++) {
+        TREE_EACH (member, group.tree, "members") {
+            const char *node = tree_get_text(member, "node");
+
+            if (tree_get_flag(member, "serves") == serves &&
+                *cluster_role(cluster, replicas, node) != '\0' &&
+                tree_find(restart->result, "steps", "node", node) == NULL)
+                add_step(restart->result, "restart-replica", node);
+        }
+    }
+    group_free(&group);
+}
+
 static void print_step(const json_t *result, size_t at)
 {
     const json_t *step = tree_item(result, "steps", at);
@@ -198,7 +259,9 @@ static void print_step(const json_t *result, size_t at)
     snprintf(lead, sizeof lead, "  %zu. ", at + 1);
     text_paragraph(TEXT_PLAIN, lead, "%s %s%s%s",
                    tree_is(step, "action", "restart") ? "Restart the standby on"
-                                                      : "Switch over to",
+                   : tree_is(step, "action", "switchover")
+                       ? "Switch over to"
+                       : "Restart the replica on",
                    tree_get_text(step, "node"), pending ? ", for: " : "",
                    tree_get_text(step, "pending_settings"));
 }
@@ -387,16 +450,24 @@ static int run_step(const struct restart *restart, size_t at)
 
     print_step(restart->result, at);
     fflush(stdout);
-    int code = check_step(restart, step);
+    const bool database = !tree_is(step, "action", "restart-replica");
+    int code = database ? check_step(restart, step) : COMMAND_GOOD;
     if (code == COMMAND_GOOD && move_is_interrupted())
         code = report_failure(COMMAND_FAILED, "interrupted");
     if (code == COMMAND_GOOD)
-        code = tree_is(step, "action", "restart")
-                   ? move_stop_once(restart->call, restart->resource, node,
-                                    restart->timeout_s)
-                   : move_resource(restart->call, restart->resource, node,
-                                   restart->timeout_s);
-    if (code == COMMAND_GOOD)
+        code =
+            !tree_is(step, "action", "switchover")
+                ? move_stop_once(restart->call,
+                                 restart->replicas != NULL ? restart->replicas
+                                                           : restart->resource,
+                                 node, restart->timeout_s)
+                : move_resource(restart->call, restart->resource, node,
+                                restart->timeout_s);
+    if (code == COMMAND_GOOD && restart->replicas != NULL)
+        code =
+            ready_await(restart->call, tree_get_text(restart->replicas, "name"),
+                        restart->timeout_s, restart->result);
+    if (code == COMMAND_GOOD && database)
         code = await_order(restart, node);
     tree_flag(step, "done", code == COMMAND_GOOD);
     return code;
@@ -436,6 +507,8 @@ static void find_pending(const struct restart *restart, bool last)
 {
     struct group group;
 
+    if (restart->resource == restart->replicas)
+        return;
     look(restart, &group);
     reports_refresh(&group, restart->call->run_dir, true);
     TREE_EACH (member, group.tree, "members") {
@@ -580,8 +653,16 @@ static int restart_database(json_t *cluster, const struct call *call)
 
     if (code != COMMAND_GOOD)
         return code;
+    if (tree_is(restart.resource, "agent", "replica"))
+        restart.replicas = restart.resource;
+    TREE_EACH (other, cluster, "resources") {
+        if (restart.resource == restart.replicas &&
+            ready_depends_on(other, restart.replicas) &&
+            !cluster_is_disabled(other))
+            restart.resource = other;
+    }
     restart.name = tree_get_text(restart.resource, "name");
-    if (!cluster_is_database(restart.resource))
+    if (!cluster_is_database(restart.resource) && restart.replicas == NULL)
         return report_failure(COMMAND_USAGE,
                               "%s is not a database; type: pcs resource "
                               "restart %s",
@@ -592,7 +673,9 @@ static int restart_database(json_t *cluster, const struct call *call)
     tree_list(restart.result, "statements");
     tree_list(restart.result, "findings");
     group_read_for_restart(&group, cluster, call, restart.resource);
-    make_plan(&group, call, restart.result);
+    if (restart.resource != restart.replicas)
+        make_plan(&group, call, restart.result);
+    plan_replicas(&restart, cluster);
     restart.planned = group.tree;
     bool refused = is_refused(restart.result);
     tree_string(restart.result, "verdict", refused ? "refused" : "possible");
@@ -621,6 +704,9 @@ const struct command command_restart = {
         "After each step, it waits until all servers replicate again. A "
         "standby that can take a new setting only after the primary is "
         "restarted a second time. The primary stays on its new node.\n\n"
+        "If RESOURCE is a replica group, or the database's own group has a "
+        "pending "
+        "restart, each node's replica restarts too, with all its databases.\n\n"
         "The command refuses if a node has a fault, a server's configuration "
         "has a known error, or too few standbys would remain. It stops at the "
         "first step that fails. It removes its constraint also then, and if "

@@ -166,8 +166,7 @@ static void check_learners(const struct subject *at, const json_t *group)
     if (voters < replicas &&
         (voters < wanted || (promoted >= voters && served < wanted)))
         findings_add(at->result, DOCTOR_LEARNER, at->name, group_name_of(group),
-                     RULES_NUMBER(voters), tree_get_text(group, "name"),
-                     RULES_NUMBER(replicas));
+                     RULES_NUMBER(voters));
 }
 
 /* Whether a colocation ties the two with a promoted role, or else without one. */

@@ -62,6 +62,25 @@ static void find_local(json_t *cluster, const json_t *corosync)
     }
 }
 
+/* Pacemaker 2.1.5 lists a removed node again whenever another one joins or leaves. */
+static void drop_removed(json_t *cluster, const json_t *corosync)
+{
+    for (size_t i = tree_size(cluster, "nodes"); i-- > 0;) {
+        const json_t *node = tree_item(cluster, "nodes", i);
+        const char *id;
+        size_t place = 0;
+
+        while (*(id = corosync_of_node(corosync, place, "nodeid")) != '\0' &&
+               strtoull(id, NULL, 10) != tree_get_number(node, "id"))
+            place++;
+        if (*id != '\0' || place == 0 || !tree_is(node, "state", "offline"))
+            continue;
+        tree_string(tree_list(cluster, "removed"), NULL,
+                    tree_get_text(node, "name"));
+        json_array_remove(tree_list(cluster, "nodes"), i);
+    }
+}
+
 json_t *cluster_read(void)
 {
     static const char *const cibadmin[] = {"cibadmin", "--query",
@@ -80,6 +99,7 @@ json_t *cluster_read(void)
     tree_flag(cluster, "configured", configured);
     tree_list(cluster, "notes");
     corosync_read(corosync);
+    drop_removed(cluster, corosync);
     sbd_read("", tree_object(cluster, "sbd"));
     find_local(cluster, corosync);
     tree_flag(

@@ -13,6 +13,7 @@
  *      nodes[]             name, id, attributes, and state: online, standby, maintenance,
  *                          offline, unclean or unknown; pending: it is about to join;
  *                          lacks_device: the quorum device does not vote for it
+ *      removed[]           names of offline nodes that only Pacemaker still lists
  *      resources[]         those of ocf:hotwarm
  *         name, agent, clone, parameters
  *         top              the clone or group that it is in, or its own name

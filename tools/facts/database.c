@@ -84,8 +84,16 @@ static void take_sites(const struct view *view)
     sites_describe(&sites, group->resource, group->tree);
 }
 
+/* A primary that was started asynchronous waits for no standby until hotwarm restart has moved it. */
 static bool needs_acks(const struct view *view)
 {
+    const char *pending = tree_get_text(
+        tree_find(view->group->tree, "members", "node", view->record.primary),
+        "pending_settings");
+
+    if (view->group->restarts && (lines_has_word(pending, "rep_mode") ||
+                                  lines_has_word(pending, "sync")))
+        return false;
     return cluster_needs_members(view->group->resource) &&
            !site_is_standby(&view->record);
 }

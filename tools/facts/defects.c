@@ -122,6 +122,25 @@ void defects_add(json_t *member, const char *name, enum precondition row,
                name, tree_get_text(member, "node"));
 }
 
+static void take_pending(json_t *member)
+{
+    const char *text = tree_get_text(
+                   tree_find(member, "defects", "code",
+                             precondition_rows[PRECONDITION_PENDING].code),
+                   "text"),
+               *settings = tree_get_text(member, "pending_settings"),
+               *names = text + strnlen(text, strlen(PRECONDITION_CHANGE));
+
+    if (*names == '\0')
+        return;
+    tree_flag(member, "pending_restart", true);
+    /* A member's defects may be read twice. */
+    if (strlen(settings) < strlen(names) ||
+        strcmp(settings + strlen(settings) - strlen(names), names) != 0)
+        tree_text(member, "pending_settings", "%s%s%s", settings,
+                  *settings != '\0' ? " " : "", names);
+}
+
 void defects_take(json_t *member, const char *name, const char *health)
 {
     struct precondition_defect line;
@@ -143,6 +162,7 @@ void defects_take(json_t *member, const char *name, const char *health)
     }
     TREE_EACH (defect, member, "defects")
         add_remedy(defect, name, tree_get_text(member, "node"));
+    take_pending(member);
     if (tree_find(member, "defects", "code",
                   precondition_rows[PRECONDITION_PARAMETERS].code) != NULL) {
         tree_flag(member, "pending_restart", true);

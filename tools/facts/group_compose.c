@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agents/replica/marks.h"
 #include "tools/facts/ask.h"
 #include "tools/facts/group.h"
 #include "tools/facts/lines.h"
@@ -155,6 +156,25 @@ static void from_pacemaker(const struct group *group, json_t *member,
         tree_flag(member, "sound", runs || tree_is(node, "state", "online"));
 }
 
+static const char *why_of(const struct group *group, const json_t *node)
+{
+    char key[300];
+
+    snprintf(key, sizeof key, "hotwarm-%s-why", group->name);
+    return tree_get_text(json_object_get(node, "attributes"), key);
+}
+
+static void add_pending(const struct group *group, json_t *member,
+                        const json_t *node)
+{
+    const char *why = why_of(group, node);
+
+    if (strncmp(why, MARKS_PENDING, strlen(MARKS_PENDING)) != 0)
+        return;
+    tree_flag(member, "pending_restart", true);
+    tree_string(member, "pending_settings", why + strlen(MARKS_PENDING));
+}
+
 static void add_member(const struct group *group, const json_t *node,
                        const json_t *best)
 {
@@ -168,6 +188,7 @@ static void add_member(const struct group *group, const json_t *node,
         from_report(member, report);
     else
         from_pacemaker(group, member, node);
+    add_pending(group, member, node);
     if (best == NULL)
         return;
     tree_flag(member, "voter", lists(best, "voters", id));
@@ -225,12 +246,10 @@ const char *group_why(const struct group *group, const json_t *member)
     const json_t *node = tree_find(group->cluster, "nodes", "name",
                                    tree_get_text(member, "node"));
     const json_t *report = group_report(group, member);
-    char key[300];
 
-    snprintf(key, sizeof key, "hotwarm-%s-why", group->name);
-    return report != NULL
-               ? tree_get_text(report, "why")
-               : tree_get_text(json_object_get(node, "attributes"), key);
+    if (report != NULL)
+        return tree_get_text(report, "why");
+    return tree_has(member, "pending_restart") ? "" : why_of(group, node);
 }
 
 void group_compose(struct group *group)

@@ -186,8 +186,16 @@ static void add_set(struct setup_cib *cib, xmlNode *parent, const char *kind,
                               kind);
     xmlNode *pairs = child(parent, kind, id);
     json_object_foreach (values, name, value) {
-        xmlNode *pair =
-            child(pairs, "nvpair", setup_cib_new_id(cib, "%s-%s", id, name));
+        char path[PATH_BYTES];
+
+        snprintf(path, sizeof path,
+                 ".//*[%s/@id='%s']/%s[not(rule)]/nvpair[@name='%s']", kind, id,
+                 kind, name);
+        const xmlNode *old = first(cib->configuration, path);
+        xmlNode *pair = old != NULL
+                            ? twin(cib, old)
+                            : child(pairs, "nvpair",
+                                    setup_cib_new_id(cib, "%s-%s", id, name));
         set(pair, "name", name);
         set(pair, "value", json_string_value(value));
     }
@@ -294,6 +302,10 @@ static void add_step(struct setup_cib *cib, const json_t *step)
                  tree_get_text(step, "id"));
         if (setup_cib_has(cib, primitive))
             extend_set(cib, primitive, "instance_attributes", step);
+    } else if (tree_is(step, "kind", "meta")) {
+        snprintf(primitive, sizeof primitive, "resources/*[@id='%s']",
+                 tree_get_text(step, "id"));
+        extend_set(cib, primitive, "meta_attributes", step);
     } else if (tree_is(step, "kind", "resource")) {
         add_resource(cib, step);
     } else {

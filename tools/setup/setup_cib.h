@@ -1,7 +1,7 @@
 /* setup_cib: the CIB as `hotwarm setup` reads and changes it.
  *
  * WHAT
- *   The change is one request that merges new elements into the configuration. It removes
+ *   The change is one request that merges elements and values into the configuration. It removes
  *   nothing. It is not sent if the configuration has changed since it was read, because an id
  *   may be taken by then.
  *
@@ -35,7 +35,8 @@ bool setup_cib_is_taken(const struct setup_cib *cib, const char *id);
 const char *setup_cib_new_id(struct setup_cib *cib, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/* Makes the steps of setup_plan.h. Returns an exit code, and prints the error. */
+/* Makes the steps of setup_plan.h, and "meta", which is as "parameters" for a clone's meta attributes.
+ * Returns an exit code, and prints the error. */
 int setup_cib_apply(struct setup_cib *cib, const json_t *steps);
 
 #endif

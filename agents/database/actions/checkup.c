@@ -7,12 +7,11 @@
 #include <sys/statvfs.h>
 #include <syslog.h>
 
-#include <xxhash.h>
-
 #include "agents/common/argv.h"
 #include "agents/common/as_user.h"
 #include "agents/common/callback.h"
 #include "agents/common/runfile.h"
+#include "agents/common/started.h"
 #include "agents/database/node/ports.h"
 #include "agents/database/pulse/reaction.h"
 #include "agents/database/report/inspection.h"
@@ -24,69 +23,14 @@ enum { CHECKUP_MS = 3000, ENOUGH_MB = 10 * 1024, SPACE_PERCENT = 5 };
 
 /* --- the shared rows --- */
 
-/* A value may be a password, and the file outlasts the server. */
-static uint64_t digest_of(const struct ocf *ocf, size_t param)
+static void check_parameters(struct inspection *inspection,
+                             enum precondition row, const char *changed)
 {
-    return XXH64(ocf_text(ocf, param), strlen(ocf_text(ocf, param)), 0);
-}
-
-/* The pid of hotwarm-program, then lines "NAME DIGEST". Unless they were noted for this process,
- * which an earlier release may have started, the current values count. */
-static void load_parameters(const struct ocf *ocf, struct buf *started)
-{
-    const struct ocf_param *param;
-    char path[PATH_MAX], host[16];
-
-    runfile_head(host, sizeof host, "%s", run_dir_path(ocf, "lock", path));
-    const long pid = strtol(host, NULL, 10);
-
-    if (runfile_read(run_dir_path(ocf, "parameters", path), started) == 0 &&
-        strtol(buf_text(started), NULL, 10) == pid)
+    if (!inspection_is_due(inspection, row))
         return;
-    started->len = 0;
-    buf_printf(started, "%ld\n", pid);
-    for (size_t i = 0; (param = ocf_param_at(ocf, i)) != NULL; i++) {
-        if ((param->flags & OCF_RELOADABLE) == 0)
-            buf_printf(started, "%s %" PRIx64 "\n", param->name,
-                       digest_of(ocf, i));
-    }
-    callback_store(path, started);
-}
-
-void checkup_note_start(const struct ocf *ocf)
-{
-    struct buf started = {0};
-
-    load_parameters(ocf, &started);
-    buf_free(&started);
-}
-
-/* Pacemaker does not restart an instance whose last action was a demotion, but its monitors get
- * the new values. */
-static void check_parameters(const struct ocf *ocf,
-                             struct inspection *inspection)
-{
-    struct buf started = {0}, changed = {0};
-    const struct ocf_param *param;
-    char head[NAME_MAX];
-
-    load_parameters(ocf, &started);
-    for (size_t i = 0; (param = ocf_param_at(ocf, i)) != NULL; i++) {
-        const int len = snprintf(head, sizeof head, "\n%s ", param->name);
-        const char *line = strstr(buf_text(&started), head);
-
-        if (line != NULL && (param->flags & OCF_RELOADABLE) == 0 &&
-            strtoull(line + len, NULL, 16) != digest_of(ocf, i))
-            buf_printf(&changed, "%s%s", changed.len > 0 ? ", " : "",
-                       param->name);
-    }
-    inspection_checked(inspection, PRECONDITION_PARAMETERS);
-    if (changed.len > 0)
-        inspection_fail(inspection, PRECONDITION_PARAMETERS,
-                        "the server was started before the change of %s",
-                        buf_text(&changed));
-    buf_free(&started);
-    buf_free(&changed);
+    inspection_checked(inspection, row);
+    if (*changed != '\0')
+        inspection_fail(inspection, row, PRECONDITION_CHANGE "%s", changed);
 }
 
 static void check_site_secret(const struct ocf *ocf,
@@ -152,8 +96,8 @@ static void inspect(const struct action *action, struct inspection *inspection)
 {
     const struct failover *failover = &action->failover;
 
-    if (inspection_is_due(inspection, PRECONDITION_PARAMETERS))
-        check_parameters(action->ocf, inspection);
+    check_parameters(inspection, PRECONDITION_PARAMETERS, started_outdated());
+    check_parameters(inspection, PRECONDITION_PENDING, started_pending());
     if (failover->site != NULL &&
         inspection_is_due(inspection, PRECONDITION_SITE_SECRET))
         check_site_secret(action->ocf, inspection);

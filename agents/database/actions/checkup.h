@@ -16,9 +16,6 @@
 
 #include "agents/database/node/action.h"
 
-/* Notes the parameters of a server that has just started. */
-void checkup_note_start(const struct ocf *ocf);
-
 /* After role_publish. `server`: its pid. True: the health has to be published again. */
 bool checkup_run(struct action *action, int server, bool promoted);
 

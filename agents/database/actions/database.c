@@ -9,7 +9,6 @@
 #include "agents/common/instance.h"
 #include "agents/common/order_listener.h"
 #include "agents/common/paths.h"
-#include "agents/database/actions/checkup.h"
 #include "agents/database/actions/demotion.h"
 #include "agents/database/actions/http_source.h"
 #include "agents/database/actions/lifecycle.h"
@@ -124,10 +123,8 @@ static int run_start(struct ocf *ocf)
         keeper_replace(outdated_find(KEEPER_NAME));
     int code = change(ocf, lifecycle_start);
 
-    if (code == OCF_SUCCESS) {
-        checkup_note_start(ocf);
+    if (code == OCF_SUCCESS)
         unit_tend(ocf);
-    }
     return code;
 }
 

@@ -227,7 +227,9 @@ static bool begin_move(struct action *action, const char *node,
     pooler_pause(action);
     role_tell(action->ocf, ROLE_CLOSING);
     action_limit_progress(action, limit_ms);
+    /* A successor that Pacemaker does not restart is outdated as well. */
     if (fast_is_wanted(action->ocf) && !is_starting(node) &&
+        !(is_starting(action->self) && *started_outdated() != '\0') &&
         failover_drain(failover, node, &demoted) &&
         role_tell(action->ocf, ROLE_LOST)) {
         /* The successor would take the move for a failure. */

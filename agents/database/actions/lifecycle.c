@@ -542,6 +542,10 @@ int lifecycle_promote(struct ocf *ocf)
     again = program.state == PROGRAM_RUNS && program.promoted;
     if (again && !action_is_pacemakers())
         return OCF_SUCCESS;
+    /* Pacemaker has overlooked this node, and restarts it after a failure. */
+    if (!again && !role_is_held(ocf) && *started_outdated() != '\0')
+        return OCF_FAIL(ocf, OCF_ERR_GENERIC, PRECONDITION_CHANGE "%s",
+                        started_outdated());
     forget_lag(ocf);
     contact_begin(&action, ocf);
     action.database.purpose = DATABASE_TO_TEND;

@@ -361,7 +361,9 @@ static int fetch(void *context, const char *node, const struct position *until)
 
 static int announce(const struct mysql_session *session, const char *node)
 {
-    return mysql_param_is_semi(session->ocf) && strcmp(node, SITE_NODE) != 0
+    return (mysql_param_is_semi(session->ocf) ||
+            database_param_mode_is_pending()) &&
+                   strcmp(node, SITE_NODE) != 0
                ? mysql_lockout_announce(session->database, session->conn, node)
                : 0;
 }

@@ -56,7 +56,8 @@ static const char account_allowed[] =
 bool mysql_param_acknowledges(const struct ocf *ocf, const char *node,
                               const char *source)
 {
-    return strcmp(source, SITE_NODE) != 0 && mysql_param_is_semi(ocf) &&
+    return strcmp(source, SITE_NODE) != 0 &&
+           (mysql_param_is_semi(ocf) || database_param_mode_is_pending()) &&
            !node_list_has(ocf_text(ocf, DATABASE_NOSYNC), node);
 }
 
@@ -64,40 +65,43 @@ const struct ocf_param mysql_param_table[MYSQL_PARAMS] = {
 #include "agents/database/param.def"
     [MYSQL_SYNC] = DATABASE_PARAM_SYNC("sync", "semi"),
     [MYSQL_BINARY] = DATABASE_PARAM_PATH(
-        "binary", NULL, "Server executable",
+        "binary", OCF_AT_START, NULL, "Server executable",
         "By default, the agent searches the Debian and RHEL "
         "locations for mariadbd, then for mysqld. If this "
         "names mysqld_safe, the agent starts the server "
         "directly, because restarts are Pacemaker's job."),
     [MYSQL_CONFIG] = DATABASE_PARAM_PATH(
-        "config", NULL, "Server configuration file",
+        "config", OCF_AT_START, NULL, "Server configuration file",
         "The server reads this file instead of its default option files. The "
         "replication options that the agent sets override it."),
     [MYSQL_DATADIR] = DATABASE_PARAM_PATH(
-        "datadir", NULL, "Data directory",
+        "datadir", 0, NULL, "Data directory",
         "Default: datadir from the server's configuration, or else "
         "/var/lib/mysql. The directory must exist. If it is empty, the agent "
         "creates the system tables."),
     [MYSQL_USER] = {.name = "user",
                     .type = OCF_TYPE_STRING,
+                    .flags = OCF_AT_START,
                     .fallback = "mysql",
                     .shortdesc = "User that runs the server",
                     .longdesc = "The data directory must belong to this user."},
     [MYSQL_OS_GROUP] = DATABASE_PARAM_UNUSED(
         "group", "mysql", "The server runs with all groups of its user."),
     [MYSQL_LOG] =
-        DATABASE_PARAM_PATH("log", NULL, "Error log file",
+        DATABASE_PARAM_PATH("log", OCF_AT_START, NULL, "Error log file",
                             "By default, the server logs to the file named in "
                             "its configuration, or else to the journal."),
     [MYSQL_PID] = DATABASE_PARAM_PATH(
-        "pid", "/run/mysqld/mysqld.pid", "PID file",
+        "pid", OCF_AT_START, "/run/mysqld/mysqld.pid", "PID file",
         "Written for other programs. The agent does not read it."),
     [MYSQL_SOCKET] = DATABASE_PARAM_PATH(
-        "socket", "/run/mysqld/mysqld.sock", "Socket for local clients",
+        "socket", OCF_AT_START, "/run/mysqld/mysqld.sock",
+        "Socket for local clients",
         "The agent also connects through this socket. Without this parameter, "
         "a socket in the server's configuration becomes a link to it."),
     [MYSQL_BIND] = {.name = "bind_address",
                     .type = OCF_TYPE_STRING,
+                    .flags = OCF_AT_START,
                     .fallback = "*",
                     .shortdesc = "Addresses on which the server listens",
                     .longdesc =
@@ -155,7 +159,7 @@ const struct ocf_param mysql_param_table[MYSQL_PARAMS] = {
              "If neither this nor replication_passwd_file is set, the password "
              "is derived from Corosync's key, which all nodes share."},
     [MYSQL_REPLICATION_PASSWD_FILE] = DATABASE_PARAM_PATH(
-        "replication_passwd_file", NULL,
+        "replication_passwd_file", 0, NULL,
         "File with the password of replication_user",
         "The first line is the password, at most 32 bytes long. It must be the "
         "same on all nodes, and the file must be readable only by root."),
@@ -173,6 +177,7 @@ const struct ocf_param mysql_param_table[MYSQL_PARAMS] = {
     [MYSQL_ADMIN_PORT] =
         {.name = "admin_port",
          .type = OCF_TYPE_INTEGER,
+         .flags = OCF_AT_START,
          .max = 65535,
          .shortdesc = "Port reserved for the agent",
          .longdesc = "The agent connects to this port when clients have used "

@@ -284,7 +284,8 @@ void action_begin(struct action *action, struct ocf *ocf)
     action_begin_apart(action, ocf);
     runfile_read(run_dir_path(ocf, ACTION_DEFECTS, path), &defects);
     action_take_defects(action, &defects);
-    action->failover.policy.acks = kind->acks(ocf);
+    action->failover.policy.acks =
+        database_param_mode_is_pending() ? 0 : kind->acks(ocf);
     action->failover.driver_context = kind->enter(&action->database);
     action->routes.port = kind->port;
     action->routes.context = action->failover.driver_context;

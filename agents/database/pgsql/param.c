@@ -17,10 +17,10 @@ static bool is_conninfo(const char *text)
     return strstr(text, "password") == NULL;
 }
 
-#define TEXT(NAME, SHORT, LONG)                                                \
+#define TEXT(NAME, FLAGS, SHORT, LONG)                                         \
     {                                                                          \
-        .name = (NAME), .type = OCF_TYPE_STRING, .shortdesc = (SHORT),         \
-        .longdesc = (LONG)                                                     \
+        .name = (NAME), .type = OCF_TYPE_STRING, .flags = (FLAGS),             \
+        .shortdesc = (SHORT), .longdesc = (LONG)                               \
     }
 
 const struct ocf_param pgsql_param_table[PGSQL_PARAMS] = {
@@ -29,24 +29,26 @@ const struct ocf_param pgsql_param_table[PGSQL_PARAMS] = {
     [PGSQL_STANDBYS] = DATABASE_PARAM_STANDBYS(
         "It must be less than the number of nodes, and 1 with rep_mode=async."),
     [PGSQL_PGCTL] = DATABASE_PARAM_PATH(
-        "pgctl", NULL, "Any program of the PostgreSQL version to run",
+        "pgctl", OCF_AT_START, NULL,
+        "Any program of the PostgreSQL version to run",
         "The agent runs postgres, initdb and pg_basebackup from the same "
         "directory. If it is not set, the version is that of the data, or "
         "the newest one for an empty data directory."),
     [PGSQL_PGDATA] = DATABASE_PARAM_PATH(
-        "pgdata", NULL, "Data directory",
+        "pgdata", 0, NULL, "Data directory",
         "If it is not set: /var/lib/pgsql/data, or on Debian "
         "/var/lib/postgresql/VERSION/main. If several exist, the agent takes "
         "the one that it used before; if it has used none, you must set "
         "pgdata. The "
         "directory must exist. If it is empty, the database is created."),
     [PGSQL_CONFIG] = DATABASE_PARAM_PATH(
-        "config", NULL, "The server's configuration file",
+        "config", OCF_AT_START, NULL, "The server's configuration file",
         "If it is not set: postgresql.conf in the data directory, or on "
         "Debian in /etc/postgresql/VERSION/main."),
     [PGSQL_PGDBA] =
         {.name = "pgdba",
          .type = OCF_TYPE_STRING,
+         .flags = OCF_AT_START,
          .fallback = "postgres",
          .accepts = is_role,
          .allowed = "1 to 63 letters, digits, '-', '_', '.'; first a letter or "
@@ -58,23 +60,26 @@ const struct ocf_param pgsql_param_table[PGSQL_PARAMS] = {
     [PGSQL_PGHOST] =
         {.name = "pghost",
          .type = OCF_TYPE_STRING,
+         .flags = OCF_AT_START,
          .fallback = "*",
          .shortdesc = "Addresses on which the server listens",
          .longdesc = "Standbys must reach it at the address that Corosync uses "
                      "for the node. * means all addresses."},
     [PGSQL_PGPORT] = DATABASE_PARAM_PORT("pgport", "5432"),
     [PGSQL_SOCKETDIR] = DATABASE_PARAM_PATH(
-        "socketdir", NULL, "Directory of the socket for local clients",
+        "socketdir", OCF_AT_START, NULL,
+        "Directory of the socket for local clients",
         "If it is not set, unix_socket_directories applies."),
     [PGSQL_START_OPT] = DATABASE_PARAM_OPTIONS("start_opt", "-c work_mem=64MB"),
     [PGSQL_LOGFILE] = DATABASE_PARAM_PATH(
-        "logfile", NULL, "Log file of the server",
+        "logfile", OCF_AT_START, NULL, "Log file of the server",
         "If it is not set, the server logs to the journal and to Debian's "
         "file in /var/log/postgresql, unless its "
         "configuration has another destination."),
     [PGSQL_STOP_ESCALATE] =
         {.name = "stop_escalate",
          .type = OCF_TYPE_TIME,
+         .flags = OCF_AT_START,
          .fallback = "90",
          .min = 0,
          .max = 3600000,
@@ -96,6 +101,7 @@ const struct ocf_param pgsql_param_table[PGSQL_PARAMS] = {
              "that the agent did not create is refused."},
     [PGSQL_CONNINFO] = {.name = "primary_conninfo_opt",
                         .type = OCF_TYPE_STRING,
+                        .flags = OCF_RELOADABLE,
                         .accepts = is_conninfo,
                         .allowed =
                             "options of primary_conninfo without a password",
@@ -104,16 +110,16 @@ const struct ocf_param pgsql_param_table[PGSQL_PARAMS] = {
                             "For example sslmode=require. In host=%n, %n is "
                             "the name of the other node, against which "
                             "sslmode=verify-full then checks the certificate."},
-    [PGSQL_RESTORE] =
-        TEXT("restore_command", "Command that fetches WAL from an archive",
-             "A standby uses it while it follows the primary."),
+    [PGSQL_RESTORE] = TEXT("restore_command", OCF_RELOADABLE,
+                           "Command that fetches WAL from an archive",
+                           "A standby uses it while it follows the primary."),
     [PGSQL_ARCHIVE_CLEANUP] =
-        TEXT("archive_cleanup_command",
+        TEXT("archive_cleanup_command", OCF_AT_START,
              "Command that removes old WAL from the archive",
              "The PostgreSQL setting of the same name."),
-    [PGSQL_RECOVERY_END] =
-        TEXT("recovery_end_command", "Command to run after a promotion",
-             "The PostgreSQL setting of the same name."),
+    [PGSQL_RECOVERY_END] = TEXT("recovery_end_command", OCF_AT_START,
+                                "Command to run after a promotion",
+                                "The PostgreSQL setting of the same name."),
     [PGSQL_REWIND] = {.name = "rewind",
                       .type = OCF_TYPE_BOOLEAN,
                       .flags = OCF_RELOADABLE,

@@ -20,18 +20,25 @@ static void add_word(struct buf *command, const char *word)
 }
 
 /* At the active site too, whose standbys keep the setting through a move. */
+const char *pgsql_site_restore_command(const struct ocf *ocf, struct buf *room)
+{
+    const char *given = ocf_text(ocf, PGSQL_RESTORE);
+
+    if (!link_is_set(ocf) || *given == '\0')
+        return given;
+    add_word(room, paths_libexec("hotwarm-postgresql"));
+    buf_printf(room, " restore_wal \"$PWD\" %%f %%p %%r ");
+    add_word(room, given);
+    return buf_text(room);
+}
+
 bool pgsql_site_set_restore_command(struct pgsql_session *session)
 {
-    const char *given = ocf_text(session->ocf, PGSQL_RESTORE);
     struct buf command = {0};
-    bool good;
+    const bool good =
+        pgsql_session_set(session, "restore_command",
+                          pgsql_site_restore_command(session->ocf, &command));
 
-    if (!link_is_set(session->ocf))
-        return pgsql_session_set(session, "restore_command", given);
-    add_word(&command, paths_libexec("hotwarm-postgresql"));
-    buf_printf(&command, " restore_wal \"$PWD\" %%f %%p %%r ");
-    add_word(&command, given);
-    good = pgsql_session_set(session, "restore_command", buf_text(&command));
     buf_free(&command);
     return good;
 }

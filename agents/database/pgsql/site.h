@@ -24,9 +24,6 @@
 
 #define PGSQL_SITE_NAME "hotwarm site"
 
-/* A regular expression for a restore_command that is wrapped. */
-#define PGSQL_SITE_RESTORE "hotwarm-postgresql. restore_wal"
-
 /* For the FROM of a query: the WAL senders, without that of the other site. */
 #define PGSQL_SITE_LOCAL_SENDERS                                               \
     "(SELECT * FROM pg_stat_get_wal_senders() w WHERE NOT EXISTS (SELECT "     \
@@ -43,7 +40,10 @@ static inline bool pgsql_site_is_standby(const struct pgsql_session *session)
     return session->site == SITE_STANDBY || session->site == SITE_TAKING;
 }
 
-/* Sets restore_command to the parameter, which a second site wraps. Returns as pgsql_session_set. */
+/* The parameter restore_command, which a second site wraps. The caller frees `room`. */
+const char *pgsql_site_restore_command(const struct ocf *ocf, struct buf *room);
+
+/* Sets restore_command to that. Returns as pgsql_session_set. */
 bool pgsql_site_set_restore_command(struct pgsql_session *session);
 
 /* `note_site` and `measure` of driver.h. */

@@ -2,6 +2,8 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "agents/database/pgsql/account.h"
 #include "agents/database/pgsql/config.h"
@@ -18,6 +20,7 @@
 #include "agents/database/pgsql/status.h"
 #include "agents/database/report/details.h"
 #include "agents/database/support/run_dir.h"
+#include "lib/mem.h"
 
 /* The status depends on this: it logs in to the source, and data with slots are not empty. */
 static int tend_before(struct pgsql_session *session)
@@ -52,17 +55,21 @@ static int tend_before(struct pgsql_session *session)
 }
 
 /* A standby gets its source without restore_command while it accepts no queries, or its WAL is
- * repaired. It is wrapped only with a second site. Returns whether it has now got the command. */
+ * repaired. And the parameter may have changed. Returns whether it has now got the command. */
 static bool resume_restoring(struct pgsql_session *session)
 {
-    return ocf_given(session->ocf, PGSQL_RESTORE) &&
-           PGSQL_CONN_HOLDS(session->conn,
-                            "current_setting('restore_command') !~ '%s' AND "
-                            "current_setting('primary_conninfo') <> ''",
-                            link_is_set(session->ocf)
-                                ? PGSQL_SITE_RESTORE
-                                : "^(?!.*" PGSQL_SITE_RESTORE ").") &&
-           pgsql_site_set_restore_command(session) &&
+    struct buf room = {0};
+    const char *wanted = pgsql_site_restore_command(session->ocf, &room);
+    char *quoted = mem_calloc(2 * strlen(wanted) + 4, 1);
+    const bool differs =
+        PGSQL_CONN_HOLDS(session->conn,
+                         "current_setting('restore_command') <> %s AND "
+                         "current_setting('primary_conninfo') <> ''",
+                         pgsql_conn_quote(wanted, quoted));
+
+    free(quoted);
+    buf_free(&room);
+    return differs && pgsql_site_set_restore_command(session) &&
            pgsql_session_reload(session);
 }
 

@@ -30,25 +30,29 @@ static const char file_allowed[] =
 
 const struct ocf_param redis_param_table[REDIS_PARAMS] = {
 #include "agents/database/param.def"
-    [REDIS_BIN] = DATABASE_PARAM_PATH("bin", NULL, "Path of the server binary",
+    [REDIS_BIN] = DATABASE_PARAM_PATH("bin", OCF_AT_START, NULL,
+                                      "Path of the server binary",
                                       "Default: /usr/bin/redis-server, or else "
                                       "/usr/bin/valkey-server."),
-    [REDIS_CONFIG] =
-        DATABASE_PARAM_PATH("config", NULL, "The server's configuration file",
-                            "Default: the file that the Debian or RHEL package "
-                            "installs. The agent overrides the settings that "
-                            "replication depends on."),
+    [REDIS_CONFIG] = DATABASE_PARAM_PATH(
+        "config", OCF_AT_START, NULL, "The server's configuration file",
+        "Default: the file that the Debian or RHEL package "
+        "installs. The agent overrides the settings that "
+        "replication depends on."),
     [REDIS_USER] =
         {.name = "user",
          .type = OCF_TYPE_STRING,
+         .flags = OCF_AT_START,
          .shortdesc = "User that runs the server",
          .longdesc = "This user must own the data directory. Default: redis, "
                      "or valkey for valkey-server."},
-    [REDIS_RUNDIR] = DATABASE_PARAM_PATH(
-        "rundir", "/var/run/redis", "Directory for the socket and the PID file",
-        "It is created if it is missing."),
+    [REDIS_RUNDIR] =
+        DATABASE_PARAM_PATH("rundir", OCF_AT_START, "/var/run/redis",
+                            "Directory for the socket and the PID file",
+                            "It is created if it is missing."),
     [REDIS_PIDFILE] = {.name = "pidfile_name",
                        .type = OCF_TYPE_STRING,
+                       .flags = OCF_AT_START,
                        .fallback = "redis-server.pid",
                        .accepts = is_file_name,
                        .allowed = file_allowed,
@@ -57,6 +61,7 @@ const struct ocf_param redis_param_table[REDIS_PARAMS] = {
                            "For other programs. The agent does not need it."},
     [REDIS_SOCKET] = {.name = "socket_name",
                       .type = OCF_TYPE_STRING,
+                      .flags = OCF_AT_START,
                       .fallback = "redis.sock",
                       .accepts = is_file_name,
                       .allowed = file_allowed,
@@ -74,6 +79,7 @@ const struct ocf_param redis_param_table[REDIS_PARAMS] = {
     [REDIS_BIND] =
         {.name = "bind_address",
          .type = OCF_TYPE_STRING,
+         .flags = OCF_AT_START,
          .fallback = "* -::*",
          .accepts = is_addresses,
          .allowed = "IP addresses separated by spaces; * for all",
@@ -85,6 +91,7 @@ const struct ocf_param redis_param_table[REDIS_PARAMS] = {
     [REDIS_USERNAME] =
         {.name = "username",
          .type = OCF_TYPE_STRING,
+         .flags = OCF_AT_START,
          .accepts = is_user_name,
          .allowed = "letters, digits, '-', '_', '.', '@'; first a letter or "
                     "digit",
@@ -92,7 +99,7 @@ const struct ocf_param redis_param_table[REDIS_PARAMS] = {
          .longdesc = "It needs all permissions (+@all ~* &*) on all nodes. If "
                      "it is not set, the agent logs in as the default user."},
     [REDIS_PASSWD_FILE] = DATABASE_PARAM_PATH(
-        "passwd_file", NULL, "File with that user's password",
+        "passwd_file", OCF_AT_START, NULL, "File with that user's password",
         "The first line is the password. The file must be "
         "readable only by root. If it is not set, the agent uses "
         "requirepass from the configuration file."),
@@ -105,6 +112,7 @@ const struct ocf_param redis_param_table[REDIS_PARAMS] = {
     [REDIS_TUNNEL_PORT_MAP] =
         {.name = "tunnel_port_map",
          .type = OCF_TYPE_STRING,
+         .flags = OCF_RELOADABLE,
          .accepts = is_empty,
          .allowed = "no value, because the servers connect to each other "
                     "directly",

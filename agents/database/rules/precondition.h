@@ -26,6 +26,9 @@ enum { PRECONDITION_CODE_BYTES = 48, PRECONDITION_TEXT_BYTES = 400 };
  * standby repeats the line once it has checked whether it would serve. */
 #define PRECONDITION_ALARM "alarm "
 
+/* The text of a defect about parameters, before their names. */
+#define PRECONDITION_CHANGE "the server was started before the change of "
+
 /* Each includes the ones before it. */
 enum precondition_effect {
     PRECONDITION_WARNS,    /* it is reported, and the state stays ok */

@@ -12,6 +12,7 @@
 
 #include "agents/common/launch.h"
 #include "agents/common/paths.h"
+#include "agents/common/started.h"
 #include "agents/database/driver.h"
 #include "agents/database/support/budget.h"
 #include "agents/database/support/run_dir.h"
@@ -62,6 +63,7 @@ int unit_start_program(const struct ocf *ocf, const struct program *program)
     ssize_t len;
     int code, fd;
 
+    started_review();
     if (!find(ocf, &unit))
         return program_start(ocf, program);
     fd = open("/proc/self/oom_score_adj", O_RDWR | O_CLOEXEC);

@@ -240,6 +240,18 @@ static bool takes_it_in(struct lead *lead)
     return lead_votes(lead, LEAD_SPARE);
 }
 
+static void tuning_adds_voters_and_removes_none(void **state)
+{
+    struct lead *lead = *state;
+
+    has_a_learner(lead, LEAD_SPARE);
+    lead->core.tuning.voters = 1;
+    assert_false(takes_it_in(lead));
+    assert_int_equal(lead->core.config.count, 3);
+    lead->core.tuning.voters = 4;
+    assert_true(takes_it_in(lead));
+}
+
 static void who_has_all_and_is_there_takes_a_free_one(void **state)
 {
     struct lead *lead = *state;
@@ -376,6 +388,7 @@ int main(void)
         WITH_LEAD(a_slow_learner_votes_when_it_gets_no_closer),
         WITH_LEAD(a_learner_that_writes_would_wait_for_must_be_close),
         WITH_LEAD(a_learner_that_stalled_has_to_catch_up_again),
+        WITH_LEAD(tuning_adds_voters_and_removes_none),
         WITH_LEAD(who_has_all_and_is_there_takes_a_free_one),
         WITH_LEAD(who_has_not_read_a_new_format_takes_none),
         WITH_LEAD(or_that_of_its_nodes_former_one),

@@ -95,7 +95,7 @@ static void errors_name_key_value_and_what_is_allowed(void **state)
     refuses("failback", "-ERR failback has no value\r\n");
     refuses("sco\nre 3", "-ERR TUNE does not know 'sco?re'; it knows "
                          "preference, failback, failback_delay, maxlag, "
-                         "max_backlog and promoted_max\r\n");
+                         "max_backlog, voters and promoted_max\r\n");
 }
 
 int main(void)

@@ -309,9 +309,9 @@ static void a_death_for_lack_of_memory_is_explained(void **state)
 static void a_database_needs_a_voter_on_each_node(void **state)
 {
     (void)state;
-    resources_give(
-        HOT_WITH("2") CLONE("x", "pgsql", OF_G, PAIR("notify", "true")), ORDER,
-        "not-a-voter: pcs resource update g expected_voters=3;");
+    resources_give(HOT_WITH("2")
+                       CLONE("x", "pgsql", OF_G, PAIR("notify", "true")),
+                   ORDER, "not-a-voter: hotwarm nodes;");
     resources_give(HOT_WITH("2")
                        CLONE("x", "pgsql", OF_G,
                              PAIR("notify", "true") PAIR("clone-max", "2")),
