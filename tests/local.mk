@@ -22,6 +22,7 @@ tests_database_model_SOURCES = \
 	tests/database/cluster.c tests/database/cluster.h \
 	tests/database/model.c \
 	tests/database/residents.c tests/database/residents.h \
+	tests/database/delays.c tests/database/delays.h \
 	tests/database/half_faults.c tests/database/half_faults.h \
 	tests/database/rules.c tests/database/rules.h \
 	tests/database/servers.c tests/database/servers.h

@@ -101,6 +101,7 @@ struct driver_status {
 
     char source[RECORD_NAME_BYTES]; /* the node that it follows; "": none */
     struct position position;       /* of all that it has received */
+    unsigned delay_s;               /* with which it applies writes */
 
     /* Of a primary: how many standbys a write waits for, how many could acknowledge one
      * now, and how long a client has been waiting for that (0: none is). */
@@ -131,6 +132,7 @@ struct driver_sync {
         /* It goes on replicating, but should not acknowledge. Safety does not depend on that.
          * A commit still waits for `acks`, even if all that count are marked so. */
         bool nosync;
+        bool delayed; /* it may replicate although it does not count */
     } list[RECORD_NODES];
 };
 
@@ -195,6 +197,19 @@ struct driver {
      * answered by then. It changes nothing, and sets no reason. No write depends on the answer.
      * NULL: a standby has no backlog. */
     bool (*has_applied)(void *context, uint64_t until_ms);
+
+    /* --- optional: a delayed standby; all or none --- */
+
+    /* Whether it may have a delay. A primary answers at once. */
+    bool (*is_delayed)(void *context);
+
+    /* As `follow`, but the server acknowledges nothing, and applies each write `delay_s` after its commit.
+     * That also holds for its backlog, and after a restart, until `demote`. */
+    int (*follow_delayed)(void *context, const char *node, unsigned delay_s);
+
+    /* As `demote`, but keeps the backlog and its delay. With `base`, it drops at least the part of
+     * the backlog which that position lacks. */
+    int (*suspend)(void *context, const struct position *base);
 
     /* --- optional: a change of the primary --- */
 

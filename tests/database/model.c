@@ -13,6 +13,7 @@
 
 #include "agents/database/rules/override.h"
 #include "tests/database/cluster.h"
+#include "tests/database/delays.h"
 #include "tests/database/half_faults.h"
 #include "tests/database/rules.h"
 
@@ -288,12 +289,28 @@ static const char *play(uint64_t seed)
     return NULL;
 }
 
+static const char *play_delayed(void)
+{
+    const char *broken;
+
+    cluster_end_faults();
+    if (!becomes_well_with_people())
+        return "not all is well before a delay";
+    broken = delays_try();
+    return broken != NULL || becomes_well_with_people()
+               ? broken
+               : "not all is well after a delay";
+}
+
 static bool run(uint64_t seed)
 {
     const char *broken;
 
     cluster_reset(seed);
     broken = play(seed);
+    if (broken == NULL && seed % 5 == 2 && servers_count < NODES &&
+        !servers_kind->in_place)
+        broken = play_delayed();
     if (servers_broken != NULL)
         broken = servers_broken;
     if (broken != NULL)

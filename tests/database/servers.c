@@ -225,7 +225,7 @@ void servers_receive(struct database_server *server)
     }
     if (!servers_kind->relays)
         server->synced = server->got;
-    if (!server->fetching) {
+    if (!server->fetching && server->delay_s == 0) {
         server->ack_to = server->source;
         server->ack = server->got;
     }
@@ -242,7 +242,8 @@ static void apply(struct database_server *server)
 
 void servers_apply(struct database_server *server)
 {
-    if (server->up && server->runs && !server->busy && !server->lags)
+    if (server->up && server->runs && !server->busy && !server->lags &&
+        (server->delay_s == 0 || model_chance(4) == 0))
         apply(server);
 }
 
@@ -460,7 +461,8 @@ static unsigned count_ackers(const struct database_server *server)
     for (unsigned i = 0; i < servers_count; i++)
         count += servers[i].source == server - servers && !servers[i].refused &&
                  !servers[i].deaf && !servers[i].stopped &&
-                 !servers[i].fetching && can_talk(server, &servers[i]) &&
+                 !servers[i].fetching && servers[i].delay_s == 0 &&
+                 can_talk(server, &servers[i]) &&
                  servers[i].copying != COPY_COMES && server->admits[i];
     return count;
 }
@@ -494,6 +496,7 @@ static int look(void *context, struct driver_status *seen)
     *seen =
         (struct driver_status){.writable = server->open,
                                .stopped = server->stopped,
+                               .delay_s = server->delay_s,
                                .unverified = server->unverified,
                                .truncated = server->torn || is_copied(server),
                                .empty = server->len == 0,
@@ -528,6 +531,8 @@ static int look(void *context, struct driver_status *seen)
 /* Until all that came is in the data. */
 static int settle(struct database_server *server)
 {
+    server->delay_s = 0;
+    server->hurried = true;
     while (server->len < server->got) {
         if (server->lags)
             return EINPROGRESS;
@@ -629,6 +634,46 @@ static int follow(void *context, const char *name)
     server->torn = server->replaces = server->fresh = false;
     server->copying = COPY_NONE;
     model_others();
+    return 0;
+}
+
+static bool is_delayed(void *context)
+{
+    return ((const struct database_server *)context)->delay_s > 0;
+}
+
+static int suspend(void *context, const struct position *base)
+{
+    struct database_server *server = context;
+
+    if (server->open || server->refuses)
+        return close_server(server);
+    model_others();
+    if (!server->runs)
+        return 1;
+    forget(server);
+    while (base != NULL && server->got > server->len) {
+        const struct position received = position_after(server, server->got);
+
+        if (position_has(base, &received))
+            break;
+        server->synced = --server->got;
+    }
+    model_others();
+    return 0;
+}
+
+static int follow_delayed(void *context, const char *name, unsigned delay_s)
+{
+    struct database_server *server = context;
+    const int rc = suspend(server, NULL);
+
+    if (rc != 0 || !server->runs)
+        return 1;
+    server->delay_s = delay_s;
+    server->source = servers_find(name);
+    server->torn = server->fresh = false;
+    server->copying = COPY_NONE;
     return 0;
 }
 
@@ -775,8 +820,9 @@ static int require(void *context, const struct driver_sync *members)
         server->admits[i] = true;
     for (size_t i = 0; i < members->count; i++)
         server->admits[servers_find(members->list[i].name)] =
-            members->list[i].counts &&
-            (!members->list[i].nosync || servers_kind->in_place);
+            members->list[i].delayed ||
+            (members->list[i].counts &&
+             (!members->list[i].nosync || servers_kind->in_place));
     model_others();
     if (!server->runs)
         return 1;
@@ -823,6 +869,9 @@ struct driver servers_table = {.monitor = look,
                                .stop_receiving = stop_receiving,
                                .has_applied = has_applied,
                                .follow = follow,
+                               .follow_delayed = follow_delayed,
+                               .suspend = suspend,
+                               .is_delayed = is_delayed,
                                .follow_successor = follow_successor,
                                .fetch = fetch,
                                .rebuild = rebuild,

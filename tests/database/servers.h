@@ -60,10 +60,12 @@ struct database_server {
     struct write log[WRITES];
     size_t len, got, oldest, synced;
     bool torn;
-    bool unverified; /* in_place: it has restarted */
-    bool hollow;     /* and the writes that its position names are not there */
-    bool precious;   /* people put these data there */
-    bool contests;   /* while the database was down */
+    unsigned delay_s; /* it applies slowly, and acknowledges nothing */
+    bool hurried;     /* it was told to apply its backlog */
+    bool unverified;  /* in_place: it has restarted */
+    bool hollow;      /* and the writes that its position names are not there */
+    bool precious;    /* people put these data there */
+    bool contests;    /* while the database was down */
     bool busy; /* with something long: nothing is received or applied for now */
 
     bool lags;   /* it receives and acknowledges, but applies nothing for now */

@@ -36,6 +36,15 @@ bool site_servers_has_told(const struct site_node *node)
     return has(node, world.told, world.told_id);
 }
 
+bool site_servers_has_trial(const struct site_node *node)
+{
+    for (size_t i = 0; i < node->len; i++) {
+        if (world.tried[node->log[i].author % NAMES])
+            return true;
+    }
+    return false;
+}
+
 static bool has_all(const struct site_node *source,
                     const struct site_node *node)
 {
@@ -68,7 +77,8 @@ static void commit(struct site_node *node)
         acks += node->admits[i] && node->acked[i] == node->len;
     if (acks < node->acks)
         return;
-    if (node->len > 0 && !node->site->given_up) {
+    if (node->len > 0 && !node->site->given_up &&
+        !world.tried[node->author % NAMES]) {
         world.told = node->len;
         world.told_id = node->log[node->len - 1].id;
     }
@@ -248,14 +258,19 @@ static int promote(void *context, uint64_t term)
 {
     struct site_node *node = context;
     const struct site *other = site_servers_other(node->site);
+    const bool trial = node->site->record.site.role == SITE_TRIAL;
 
     if (!model_others(node))
         return 1;
+    world.tried[term % NAMES] = trial;
+    if (!trial && site_servers_has_trial(node))
+        model_breaks("the writes of a trial become part of the database");
     for (unsigned i = 0; i < other->count; i++) {
-        if (other->nodes[i].open && !world.split)
+        if (other->nodes[i].open && !world.split && !trial &&
+            !world.tried[other->nodes[i].author % NAMES])
             model_breaks("both sites take writes");
     }
-    if (!node->site->given_up && !site_servers_has_told(node))
+    if (!trial && !node->site->given_up && !site_servers_has_told(node))
         model_breaks("a server is open without a write that clients count on");
     if (world.users[term % NAMES] == other->name)
         model_breaks("two histories have one name");

@@ -63,6 +63,7 @@ struct world {
         told; /* clients count on so many writes, the last of which is told_id */
     unsigned told_id, last_id;
     char users[NAMES]; /* which site has written under that name */
+    bool tried[NAMES]; /* in a trial that nobody has chosen to keep */
     const char *broken;
 };
 extern struct world world;
@@ -75,6 +76,7 @@ struct site *site_servers_other(const struct site *site);
 /* The running node of that name, as seen from `node`; or NULL. */
 struct site_node *site_servers_find(const struct site_node *node,
                                     const char *name);
+bool site_servers_has_trial(const struct site_node *node);
 bool site_servers_has_told(const struct site_node *node);
 
 /* A client writes, or the server replicates. */

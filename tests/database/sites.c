@@ -328,6 +328,73 @@ static void lose_record(struct site *site)
         model_breaks("a site without a record displaces the active one");
 }
 
+static void await_trial(struct site *site)
+{
+    for (int i = 0; i < WELL_STEPS; i++) {
+        const struct site_node *node = model_promoted(site);
+
+        if (node != NULL && node->open &&
+            site->record.site.role == SITE_TRIAL &&
+            site_servers_has_trial(node))
+            return;
+        model_step();
+    }
+    model_breaks("a trial takes no writes");
+}
+
+/* The active site is lost during the trial, or before it could undo that. */
+static void lose_in_trial(struct site *active, struct site *site)
+{
+    model_turn_off(active);
+    active->given_up = true;
+    if (model_chance(2) == 0)
+        model_order(site, SITE_ORDER_DISCARD, NULL);
+    else
+        memset(world.tried, 0, sizeof world.tried);
+    for (unsigned i = model_chance(2) * FAULT_STEPS; i > 0; i--)
+        model_step();
+    model_order(site, SITE_ORDER_PROMOTE, NULL);
+    world.told = 0;
+    run_steps();
+    memset(world.tried, 0, sizeof world.tried); /* `repair` adopts them */
+}
+
+/* The trial may begin just as the active site makes an offer. Nodes of both sites fail in it. */
+static struct site *drill(struct site *active)
+{
+    struct site *site = site_servers_other(active);
+    struct record record = active->record;
+
+    model_order(site, SITE_ORDER_TRIAL, NULL);
+    if (model_chance(3) == 0) {
+        site_offer(&record, &record.base);
+        model_store(active, &record);
+        model_run(model_promoted(active), MONITOR);
+    }
+    await_write("a trial closes the active site");
+    for (unsigned i = model_chance(4); i > 0; i--) {
+        world.cut = model_chance(2) == 0;
+        if (model_chance(3) == 0)
+            model_turn_off(site);
+        site->off = false;
+        model_end_server(&site->nodes[model_chance(site->count)], true);
+        await_trial(site);
+        pass_terms(active, model_chance(2));
+    }
+    await_trial(site);
+    if (model_chance(3) == 0) {
+        lose_in_trial(active, site);
+        return become_well();
+    }
+    model_order(site, SITE_ORDER_DISCARD, NULL);
+    for (unsigned i = model_chance(40); i > 0; i--)
+        model_step();
+    model_end_server(&site->nodes[model_chance(site->count)], true);
+    if (become_well() != active)
+        model_breaks("a trial closes the active site");
+    return active;
+}
+
 static void run_seed(uint64_t seed)
 {
     const int moves = seed % 8 == 2 ? POSITION_AUTHORS + 2 : 2;
@@ -367,6 +434,8 @@ static void run_seed(uint64_t seed)
         miss_authors(active);
     if ((seed % 8 == 2 || seed % 8 == 3) && world.broken == NULL)
         active = return_late(active, 10 + (unsigned)(seed / 16 % 11));
+    for (int i = 0; i < 2 && seed % 8 >= 6 && world.broken == NULL; i++)
+        active = drill(active);
     if (seed % 8 == 5 && world.broken == NULL)
         restore_offer(site_servers_other(active));
     if (seed % 8 == 4 && world.broken == NULL)

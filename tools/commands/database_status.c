@@ -28,15 +28,16 @@ static void add_size(json_t *row, const char *key, uint64_t bytes)
     tree_text(row, key, "%" PRIu64 " %s", bytes, units[unit]);
 }
 
-static void add_row(json_t *rows, const json_t *member, bool relays)
+static void add_row(json_t *rows, const json_t *member, const char *leader)
 {
     json_t *row = tree_object(rows, NULL);
 
     tree_copy(row, member, "node role timeline position");
     if (tree_is(member, "role", "promoted")) {
-        tree_string(row, "role", relays ? "relay" : "primary");
+        tree_string(row, "role", leader);
     } else if (tree_is(member, "role", "unpromoted")) {
-        tree_string(row, "role", "standby");
+        tree_string(row, "role",
+                    tree_has(member, "delay_s") ? "delayed" : "standby");
         tree_copy(row, member, "synchronous");
     }
     if (tree_is(member, "health", "primary"))
@@ -66,7 +67,10 @@ static void print_table(const json_t *result)
     json_t *rows = json_array();
 
     TREE_EACH (member, result, "members") {
-        add_row(rows, member, tree_get_flag(result, "site_standby"));
+        add_row(rows, member,
+                tree_get_flag(result, "site_standby")   ? "relay"
+                : tree_is(result, "site_role", "trial") ? "trial"
+                                                        : "primary");
         if (tree_has(member, "timeline")) {
             columns[POSITION] = "TL:timeline";
             columns[POSITION + 1] = "POSITION:position";
@@ -89,11 +93,16 @@ static void print_member(const json_t *result, const json_t *member)
         if (!tree_is(member, "command", tree_get_text(result, "command")))
             text_command(member, strlen(lead));
     }
-    if (tree_get_flag(member, "nofailover") &&
+    const bool delayed = tree_has(member, "delay_s");
+
+    if (delayed && tree_get_flag(member, "serves"))
+        text_paragraph(TEXT_PLAIN, lead,
+                       "Its delay begins after a switchover.");
+    if (!delayed && tree_get_flag(member, "nofailover") &&
         !rules_match(member, MEMBER_NOFAILOVER))
         text_paragraph(TEXT_PLAIN, lead,
                        "It is marked nofailover: it is never promoted.");
-    if (tree_get_flag(member, "nosync"))
+    if (!delayed && tree_get_flag(member, "nosync"))
         text_paragraph(TEXT_PLAIN, lead,
                        "It is marked nosync: commits never wait for it.");
     if (tree_has(member, "progress"))

@@ -55,7 +55,8 @@ static void compare(const struct comparison *all, struct server *standby)
         standby->result = "same";
     } else if (within) {
         standby->kept = false;
-        if (!tree_is(standby->member, "health", "streaming"))
+        if (!tree_is(standby->member, "health", "streaming") ||
+            tree_has(standby->member, "delay_s"))
             standby->result = "behind";
     } else if (!standby->kept) {
         standby->kept = true;
@@ -153,6 +154,12 @@ static void add_row(const struct comparison *all, const struct group *group,
                                                                 : "absent";
     bool differs = strcmp(result, "different") == 0;
 
+    if (rules_match(member, MEMBER_DELAYED) && strcmp(result, "behind") == 0) {
+        cluster_note(group->cluster,
+                     "%s is left out: it is delayed, and has not diverged.",
+                     node);
+        return;
+    }
     /* The database has never run there, and is not meant to. */
     if (record_get(&all->record, node) == NULL && !group->indirect &&
         (rules_match(member, MEMBER_BANNED) ||

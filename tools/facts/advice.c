@@ -255,7 +255,7 @@ static void of_promotion(const struct group *group)
 static void of_rest(const struct group *group)
 {
     const char *word;
-    bool candidate = false, marked = false, unmarked = false;
+    bool candidate = false, marked = false, unmarked = false, delayed = true;
 
     TREE_EACH (member, group->tree, "members") {
         if (obstacle_on(group->cluster, group->resource,
@@ -263,9 +263,11 @@ static void of_rest(const struct group *group)
             continue;
         candidate |= tree_has(member, "score");
         *(tree_get_flag(member, "nofailover") ? &marked : &unmarked) = true;
+        delayed &= tree_has(member, "delay_s");
     }
     if (marked && !unmarked)
-        advice_set(group, ADVICE_NOFAILOVER, group->name);
+        advice_set(group, delayed ? ADVICE_DELAYED : ADVICE_NOFAILOVER,
+                   group->name);
     else if (!candidate)
         of_nodes(group, group->resource);
     if (!tree_has(group->tree, "rule"))

@@ -313,6 +313,10 @@ static const char *why_not_ready(const struct place *at)
         !position_has_imports(&node->position, record_noted(&at->view->record)))
         return "it lacks data that were imported on the primary, and needs a "
                "copy";
+    if (tree_has(at->member, "delay_s") && node != NULL && node->delay_s == 0)
+        return "its delay has not begun. That takes a few monitors, this "
+               "version of hotwarm on all nodes, and with sync_strict enough "
+               "other standbys";
     bool promotable =
         !tree_get_flag(at->member, "nofailover") && !is_held_back(at);
     if (promotable && at->health.fitness != HEALTH_READY)
@@ -378,7 +382,10 @@ static void judge_standby(const struct place *at)
         diagnose_set(at->member, MEMBER_CATCHING_UP, why);
     } else {
         tree_flag(at->member, "sound", true);
-        if (tree_get_flag(at->member, "nofailover"))
+        if (tree_has(at->member, "delay_s"))
+            diagnose_set(at->member, MEMBER_DELAYED,
+                         RULES_NUMBER(tree_get_number(at->member, "delay_s")));
+        else if (tree_get_flag(at->member, "nofailover"))
             diagnose_set(at->member, MEMBER_NOFAILOVER);
     }
 }
@@ -406,20 +413,31 @@ static void take_last_errors(const struct view *view)
 
 /* ---- marks ---- */
 
+static void mark_delayed(json_t *member, unsigned delay_s)
+{
+    if (delay_s == 0)
+        return;
+    tree_number(member, "delay_s", delay_s);
+    tree_flag(member, "nofailover", true);
+    tree_flag(member, "nosync", true);
+}
+
 static void take_marks(const struct group *group, const char *mark)
 {
     const char *list = cluster_parameter(group->resource, mark);
     char name[RECORD_NAME_BYTES];
 
     TREE_EACH (member, group->tree, "members") {
-        if (node_list_has(list, tree_get_text(member, "node")))
+        const char *node = tree_get_text(member, "node");
+
+        if (strcmp(mark, "delayed") == 0)
+            mark_delayed(member, node_list_delay_s(list, node));
+        else if (node_list_has(list, node))
             tree_flag(member, mark, true);
     }
-    while (*(list += strspn(list, NODE_LIST_SEPARATORS)) != '\0') {
-        size_t len = strcspn(list, NODE_LIST_SEPARATORS);
+    while (node_list_next(&list, name, sizeof name)) {
         bool known = false;
 
-        snprintf(name, sizeof name, "%.*s", (int)len, list);
         TREE_EACH (member, group->tree, "members")
             known |= node_list_has(name, tree_get_text(member, "node"));
         if (!known)
@@ -427,8 +445,47 @@ static void take_marks(const struct group *group, const char *mark)
                          "The parameter %s of %s names '%s', which is not a "
                          "node of this cluster.",
                          mark, group->name, name);
-        list += len;
     }
+}
+
+/* Pacemaker knows nothing of the delay when it places an address for readers. */
+static void note_readers(const struct group *group, const char *delayed)
+{
+    TREE_EACH (colocation, group->cluster, "colocations") {
+        const char *name = tree_get_text(colocation, "rsc");
+
+        TREE_EACH (instance, cluster_resource(group->cluster, name),
+                   "instances") {
+            const char *node = tree_get_text(instance, "node");
+
+            if (cluster_names(colocation, "with-rsc", group->resource) &&
+                tree_is(colocation, "with-rsc-role", "Unpromoted") &&
+                node_list_has(delayed, node))
+                cluster_note(group->cluster,
+                             "%s leads readers to a delayed standby. Type: pcs "
+                             "constraint location %s avoids %s",
+                             name, name, node);
+        }
+    }
+}
+
+static void take_delays(const struct group *group)
+{
+    const char *list = cluster_parameter(group->resource, "delayed");
+
+    if (*list != '\0' && tree_is(group->resource, "agent", "redis"))
+        cluster_note(group->cluster,
+                     "The parameter delayed of %s has no effect: Redis cannot "
+                     "delay a standby.",
+                     group->name);
+    else if (!node_list_are_delays(list))
+        cluster_note(group->cluster,
+                     "The parameter delayed of %s is invalid, so no delay "
+                     "changes. Allowed: " NODE_LIST_DELAYS_ALLOWED ".",
+                     group->name);
+    else
+        take_marks(group, "delayed");
+    note_readers(group, list);
 }
 
 struct database_standbys database_count_standbys(const struct group *group,
@@ -437,8 +494,8 @@ struct database_standbys database_count_standbys(const struct group *group,
     struct database_standbys count = {0};
 
     TREE_EACH (member, group->tree, "members") {
-        if (member == without || !tree_get_flag(member, "sound") ||
-            tree_get_flag(member, "serves"))
+        if (member == without || tree_has(member, "delay_s") ||
+            !tree_get_flag(member, "sound") || tree_get_flag(member, "serves"))
             continue;
         count.counted += !tree_get_flag(member, "nosync") ||
                          !cluster_needs_members(group->resource);
@@ -703,6 +760,7 @@ void database_amend(struct group *group, const char *run_dir)
 
     take_marks(group, "nofailover");
     take_marks(group, "nosync");
+    take_delays(group);
     read_group(&view, run_dir);
     group->indirect = view.unreadable[0] != '\0';
     group->acks = view.record.acks;
@@ -724,6 +782,8 @@ void database_amend(struct group *group, const char *run_dir)
         struct place at = place_of(&view, member, member_at);
 
         tree_flag(member, "sound", false);
+        if (at.recorded != NULL)
+            mark_delayed(member, at.recorded->delay_s);
         if (!runs(member))
             continue;
         tree_string(member, "health", health_state_name(at.health.state));

@@ -16,6 +16,7 @@
  *      members[].health the state in the node's report, where Pacemaker runs the resource
  *      members[].failed_copies   while it copies: how many have failed since it last replicated
  *      members[].nofailover, .nosync   true if that parameter names the node
+ *      members[].delay_s   of a delayed standby, which has both marks
  *      members[].synchronous   of a standby: it replicates, and commits may wait for it
  *
  *   A promoted server serves only if the record names it, and its report does not deny it. A

@@ -42,7 +42,7 @@ static uint64_t age_ms(const struct site_report *report)
 
 static bool is_standby(enum site_role role)
 {
-    return role == SITE_STANDBY || role == SITE_TAKING;
+    return role == SITE_STANDBY || role == SITE_TAKING || role == SITE_TRYING;
 }
 
 /* A relay's node answers with its last report, also if no monitor renews that. */
@@ -62,6 +62,7 @@ static const char *fault_of(const struct site_report *report)
         [SITE_RECALLING] = "is cancelling a move",
         [SITE_STANDBY] = "does not follow",
         [SITE_TAKING] = "is taking over",
+        [SITE_TRYING] = "is opening for a trial",
         [SITE_UNSURE] = "is closed until it hears from the other one",
         [SITE_DEPOSED] =
             "has been replaced as the active site, and does not follow"};
@@ -72,14 +73,19 @@ static const char *fault_of(const struct site_report *report)
                : faults[report->role];
 }
 
-static void find_trouble(struct sites *sites)
+static void find_trouble(struct sites *sites, const char *name)
 {
     const struct site_report *own = &sites->own, *other = &sites->other,
                              *faulty = fault_of(own) != NULL ? own : other;
     char *text = sites->trouble;
     const size_t size = sizeof sites->trouble;
 
-    if (other->at_ms == 0)
+    if (own->role == SITE_TRIAL)
+        snprintf(text, size,
+                 "This site does not follow during its trial. To end that, "
+                 "type: hotwarm site discard %s",
+                 name);
+    else if (other->at_ms == 0)
         snprintf(text, size, "The other site has not been heard yet%s%s.",
                  *own->why != '\0' ? ": " : "", own->why);
     else if (!sites->heard)
@@ -133,7 +139,7 @@ void sites_judge(struct sites *sites, const json_t *resource,
     if (sites->own.role != record->site.role)
         sites->own.why[0] = '\0';
     site_report_update(&sites->own, record);
-    find_trouble(sites);
+    find_trouble(sites, tree_get_text(resource, "name"));
     find_defect(sites);
 }
 
@@ -183,9 +189,10 @@ void sites_describe(const struct sites *sites, const json_t *resource,
     }
     tree_text(tree, "site_summary",
               "This site is %s. Other site: %s. Lag: %s; delay: %s.",
-              active             ? "active"
-              : is_standby(role) ? "the standby"
-                                 : "closed",
+              active               ? "active"
+              : role == SITE_TRIAL ? "in a trial"
+              : is_standby(role)   ? "the standby"
+                                   : "closed",
               *nodes != '\0' ? nodes : "site_nodes is not set", bytes, delay);
 }
 

@@ -136,6 +136,8 @@ static void check_members(const struct leave *leave, const struct group *group)
         else if (defects_has(member, DEFECTS_RESTART_REFUSES))
             defects_add_findings(result, group->name, member,
                                  DEFECTS_RESTART_REFUSES, SEVERITY_ERROR);
+        else if (runs && tree_has(member, "delay_s"))
+            findings_add(result, LEAVE_DELAYED, node, group->name);
         else if (!runs)
             findings_add(result, LEAVE_LEFT_OUT, node);
         else if (member != primary)

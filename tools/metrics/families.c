@@ -179,7 +179,7 @@ const struct family families[] = {
     {"database_lag_transactions", FAMILY_GAUGE, SUBJECT_STANDBY, "transactions",
      "What it has not applied (MariaDB, MySQL)."},
     {"database_lag_seconds", FAMILY_GAUGE, SUBJECT_STANDBY, "lag_ms",
-     "Its delay, as the database measures it."},
+     "Its delay, as the database measures it, less an intended one."},
     {"database_lag_timestamp_seconds", FAMILY_GAUGE, SUBJECT_STANDBY, "at_ms",
      "When the agent measured that."},
     {0},

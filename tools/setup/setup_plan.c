@@ -341,18 +341,17 @@ static bool stores_data_here(const struct plan *plan)
 static void check_marks(const struct plan *plan, const char *name,
                         const char *parameter)
 {
-    char *copy = strdup(tree_get_text(plan->wish->parameters, parameter));
-    char *rest = copy, *word;
+    const char *rest = tree_get_text(plan->wish->parameters, parameter);
+    char word[NODE_LIST_BYTES];
 
-    while ((word = strsep(&rest, NODE_LIST_SEPARATORS)) != NULL) {
-        bool known = word[0] == '\0';
+    while (node_list_next(&rest, word, sizeof word)) {
+        bool known = false;
         TREE_EACH (node, plan->cluster, "nodes")
             known |= node_list_has(word, tree_get_text(node, "name"));
         if (!known)
             findings_add(plan->result, SETUP_NO_SUCH_NODE, name, parameter,
                          word);
     }
-    free(copy);
 }
 
 /* What the agent cannot validate, because it depends on the nodes. */
@@ -367,6 +366,7 @@ static void check_standbys(const struct plan *plan, const char *name)
         findings_add(plan->result, SETUP_NO_STANDBY, name);
     check_marks(plan, name, "nofailover");
     check_marks(plan, name, "nosync");
+    check_marks(plan, name, "delayed");
 }
 
 static bool is_addition(const struct plan *plan, const json_t *database,

@@ -24,13 +24,22 @@ enum {
     FOLLOW_MS = 30000,
     REPEAT_MS = 10000
 };
-enum { OPTION_CHECK, OPTION_ACCEPT_LAG, OPTION_TIMEOUT, OPTIONS };
+enum {
+    OPTION_CHECK,
+    OPTION_ACCEPT_LAG,
+    OPTION_KEEP_TRIAL,
+    OPTION_TIMEOUT,
+    OPTIONS
+};
 
 static const struct usage_option options[OPTIONS] = {
     [OPTION_CHECK] = {.name = "check", .text = "Only shows what would happen."},
     [OPTION_ACCEPT_LAG] = {.name = "accept-lag",
                            .text = "Moves although the other site lags. No "
                                    "site takes writes until it has caught up."},
+    [OPTION_KEEP_TRIAL] =
+        {.name = "keep-trial",
+         .text = "Promotes a site during a trial, whose writes then stay."},
     [OPTION_TIMEOUT] = {.name = "timeout",
                         .value = "SECONDS",
                         .text = "How long it waits for the result.",
@@ -54,6 +63,9 @@ static const struct action {
                             .calls = true},
     [SITE_ORDER_OPEN] = {"open", SITE_ACTIVE, 1 << SITE_UNSURE, .asks = true},
     [SITE_ORDER_FOLLOW] = {"follow", SITE_STANDBY, .asks = true},
+    [SITE_ORDER_TRIAL] = {"trial", SITE_TRIAL, 1 << SITE_TRYING, .asks = true},
+    [SITE_ORDER_DISCARD] = {"discard", SITE_STANDBY, .asks = true,
+                            .calls = true},
 };
 
 struct run {
@@ -129,13 +141,25 @@ static int write_order(struct run *run)
 
 /* ---- watching ---- */
 
+/* The link may stay cut until after a drill. */
+static bool only_closes(const struct run *run)
+{
+    return run->plan.order == SITE_ORDER_DISCARD &&
+           !tree_has(run->plan.call, "agent");
+}
+
 static bool has_arrived(const struct run *run)
 {
     const struct sites *sites = &run->plan.sites;
 
+    if (only_closes(run))
+        return sites->own.role == SITE_STANDBY && sites->reported &&
+               !(run->plan.record.ending &&
+                 record_is_primary(&run->plan.record, sites->own.node));
+
     return sites->own.role == run->action->goal && sites->reported &&
            sites->own.sound &&
-           (sites->own.role == SITE_ACTIVE || sites->trouble[0] == '\0');
+           (sites->own.role != SITE_STANDBY || sites->trouble[0] == '\0');
 }
 
 static const char *progress(const struct run *run)
@@ -183,6 +207,8 @@ static int watch(struct run *run)
                 run->plan.order == SITE_ORDER_MOVE && role != SITE_DEPOSED
                     ? "the move was cancelled, or the other site had stopped "
                       "following: the primary's log has the reason"
+                : site_is_trial(role) || run->plan.order >= SITE_ORDER_TRIAL
+                    ? "another command has changed this site's role meanwhile"
                     : "the other site has taken over meanwhile",
                 name);
         if (strcmp(text, said) != 0 &&
@@ -281,8 +307,9 @@ static void print_plan(const json_t *result)
 static int carry_out(struct run *run, bool changes)
 {
     const struct sites *sites = &run->plan.sites;
-    bool here = run->action->goal == SITE_ACTIVE,
-         keeps = run->plan.order == SITE_ORDER_FOLLOW;
+    bool here = run->action->goal != SITE_STANDBY,
+         keeps = run->plan.order == SITE_ORDER_FOLLOW ||
+                 run->plan.order == SITE_ORDER_DISCARD;
 
     putchar('\n');
     if (changes && run->action->asks &&
@@ -293,15 +320,23 @@ static int carry_out(struct run *run, bool changes)
 
     run->until_ms =
         ocf_now_ms() + command_number(run->call, OPTION_TIMEOUT) * 1000;
-    if (code == COMMAND_GOOD && (code = watch(run)) == COMMAND_GOOD) {
+    if (code == COMMAND_GOOD && (code = watch(run)) == COMMAND_GOOD &&
+        only_closes(run)) {
+        text_paragraph(TEXT_DOUBTFUL, "Done: ",
+                       "this site takes no writes, and follows when the other "
+                       "site answers.");
+    } else if (code == COMMAND_GOOD) {
         if (keeps)
             show_kept(run, before);
         tree_string(run->result, "primary",
                     here ? sites->own.node : sites->other.node);
-        text_paragraph(
-            TEXT_GOOD, "Done: ", "%s takes writes on %s at %s.",
-            run->plan.group->name, tree_get_text(run->result, "primary"),
-            here ? "this site" : "the other site, and this site follows");
+        text_paragraph(TEXT_GOOD, "Done: ", "%s takes writes on %s at %s.",
+                       run->plan.group->name,
+                       tree_get_text(run->result, "primary"),
+                       run->action->goal == SITE_TRIAL
+                           ? "this site, until hotwarm site discard"
+                       : here ? "this site"
+                              : "the other site, and this site follows");
     }
     json_decref(before);
     return code;
@@ -380,6 +415,30 @@ static void check_primary(const struct run *run)
     group_free(&group);
 }
 
+/* A standby gets the first WAL of a trial before it restarts without its archiver. */
+static void check_nodes(struct run *run)
+{
+    struct record_store_conn *store = &run->store;
+    const char *name = run->plan.group->name;
+    struct health health;
+
+    for (size_t i = 0; i < run->plan.record.count; i++) {
+        const char *node = run->plan.record.nodes[i].name;
+
+        health_parse(record_store_text(GROUP_ASK(
+                         store, "GET", GROUP_KEY(store, HEALTH_KEY, node))),
+                     &health);
+        if (health.state != HEALTH_UNKNOWN &&
+            health.format < RECORD_FORMAT_TRIAL)
+            findings_add(run->result, SITES_TRIAL_OLDER, name, node, name);
+        if (strstr(record_store_text(
+                       GROUP_ASK(store, "GET",
+                                 GROUP_KEY(store, DETAILS_SETTINGS_KEY, node))),
+                   " archive_mode always\n") != NULL)
+            findings_add(run->result, SITES_TRIAL_ARCHIVES, name, node, name);
+    }
+}
+
 static int decide(struct run *run)
 {
     const struct group *group = run->plan.group;
@@ -400,7 +459,10 @@ static int decide(struct run *run)
     bool changes = site_plan_make(&run->plan, result);
     if (changes && run->plan.order == SITE_ORDER_MOVE)
         compare_settings(run);
+    if (changes && run->plan.order == SITE_ORDER_TRIAL)
+        check_nodes(run);
     if (changes && (run->plan.order == SITE_ORDER_MOVE ||
+                    run->plan.order == SITE_ORDER_TRIAL ||
                     run->plan.order == SITE_ORDER_PROMOTE))
         check_primary(run);
     bool refused = findings_count(result, SEVERITY_ERROR) > 0,
@@ -450,6 +512,7 @@ static int run_in(json_t *cluster, const struct call *call)
     run.plan.group = &group;
     run.plan.order = (enum site_order)(run.action - actions);
     run.plan.accepts_lag = call->given[OPTION_ACCEPT_LAG] != NULL;
+    run.plan.keeps_trial = call->given[OPTION_KEEP_TRIAL] != NULL;
     run.plan.call = sites_best_call(calls);
     record_store_open(&run.store, holder, group.name, 0);
     snprintf(run.store.path, sizeof run.store.path, "%s/%s.sock", call->run_dir,
@@ -467,7 +530,7 @@ static int site_run(const struct call *call)
         return report_failure(
             COMMAND_USAGE,
             "'%.100s' is not an action of the command site; the actions are "
-            "move, cancel, promote, open and follow",
+            "move, cancel, promote, open, follow, trial and discard",
             call->words[0]);
     return cluster_run(call, run_in);
 }
@@ -476,7 +539,7 @@ const struct command command_site = {
     .name = "site",
     .words = "ACTION RESOURCE",
     .summary = "Changes which of a database's two sites takes writes. ACTION "
-               "is move, cancel, promote, open or follow.",
+               "is move, cancel, promote, open, follow, trial or discard.",
     .details =
         "move, at the active site, hands over to the standby site, and loses "
         "nothing. cancel, at the same site, takes an unfinished move back.\n\n"
@@ -486,7 +549,9 @@ const struct command command_site = {
         "those writes in files.\n\n"
         "open is for an active site that was down altogether, and cannot ask "
         "whether the other one has been promoted.\n\n"
-        "promote, follow and open continue only after you type the name of the "
+        "trial opens the standby site for a drill, while the other site stays "
+        "active. discard undoes its writes, and follows again.\n\n"
+        "All but move and cancel continue only after you type the name of the "
         "resource, or give it with --confirm. "
         "The agents do the work, and continue if the command is interrupted. "
         "Repeat it to watch them.\n\n"

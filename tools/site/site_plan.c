@@ -18,6 +18,10 @@ static const char *const summaries[] = {
         "This site takes writes, without the other site's consent.",
     [SITE_ORDER_OPEN] =
         "This site takes writes again, without asking the other site.",
+    [SITE_ORDER_TRIAL] = "This site takes writes for a trial. The other site "
+                         "stays the active one.",
+    [SITE_ORDER_DISCARD] = "This site undoes the writes of its trial, and "
+                           "follows the other site again.",
     [SITE_ORDER_FOLLOW] = "This site becomes the standby of the other site."};
 
 static const char *const choices[SITE_ROLES] = {
@@ -26,7 +30,9 @@ static const char *const choices[SITE_ROLES] = {
     [SITE_OFFERED] =
         "has closed for a move; it allows move, cancel and promote",
     [SITE_RECALLING] = "is cancelling a move; it allows cancel and promote",
-    [SITE_STANDBY] = "is the standby; it allows promote",
+    [SITE_STANDBY] = "is the standby; it allows promote and trial",
+    [SITE_TRYING] = "is opening for a trial; it allows discard and promote",
+    [SITE_TRIAL] = "is in a trial; it allows discard and promote",
     [SITE_TAKING] = "is taking over; it allows promote",
     [SITE_UNSURE] =
         "has not heard from the other one since it started; it allows open",
@@ -79,7 +85,8 @@ static void check_promote(const struct site_plan *plan, json_t *result)
                *host = tree_get_text(plan->call, "host");
     const struct sites *sites = &plan->sites;
     bool answers = tree_has(plan->call, "agent"),
-         standby = site_is_standby(&plan->record);
+         trial = sites->own.role == SITE_TRIAL,
+         standby = trial || site_is_standby(&plan->record);
 
     if ((answers || sites->heard) && site_plan_is_alive(&sites->other)) {
         findings_add(result, SITES_OTHER_ACTIVE, name, name);
@@ -93,6 +100,10 @@ static void check_promote(const struct site_plan *plan, json_t *result)
         findings_add(result, SITES_NO_DATA, name, name);
         return;
     }
+    if (trial && plan->keeps_trial)
+        findings_add(result, SITES_TRIAL_KEPT, name);
+    else if (trial)
+        findings_add(result, SITES_TRIAL_RUNS, name, name);
     /* Commits also arrive between two reports. */
     int64_t contact_ms = (int64_t)sites->other.at_ms;
     if (standby && sites->own.lag.commit_ms > contact_ms)
@@ -110,6 +121,18 @@ static void check_promote(const struct site_plan *plan, json_t *result)
         findings_add(result, SITES_STILL_ANSWERS, name, host);
 }
 
+static void check_trial(const struct site_plan *plan, json_t *result)
+{
+    const char *name = plan->group->name;
+
+    if (!plan->sites.reported || plan->sites.own.position.count == 0 ||
+        plan->record.ending ||
+        !record_is_primary(&plan->record, plan->sites.own.node))
+        findings_add(result, SITES_NO_DATA, name, name);
+    findings_add(result, SITES_TRIAL_CLIENTS, name);
+    findings_add(result, SITES_TRIAL_EXPOSED, name);
+}
+
 bool site_plan_make(const struct site_plan *plan, json_t *result)
 {
     const struct group *group = plan->group;
@@ -117,14 +140,15 @@ bool site_plan_make(const struct site_plan *plan, json_t *result)
     struct record next = plan->record;
     enum site_answer answer = site_order(&next, plan->order, NULL, 0);
 
-    tree_string(result, "summary",
-                answer != SITE_ALREADY ? summaries[plan->order]
-                : site->role == SITE_STANDBY
-                    ? "This site is the standby already. To make it the active "
-                      "one, type hotwarm site move at the other site."
-                : site->role == SITE_ACTIVE
-                    ? "This site is the active one already."
-                    : "That is under way already.");
+    tree_string(
+        result, "summary",
+        answer != SITE_ALREADY              ? summaries[plan->order]
+        : plan->order == SITE_ORDER_DISCARD ? "This site is in no trial."
+        : site->role == SITE_STANDBY
+            ? "This site is the standby already. To make it the active "
+              "one, type hotwarm site move at the other site."
+        : site->role == SITE_ACTIVE ? "This site is the active one already."
+                                    : "That is under way already.");
     if ((site->epoch == 0 && answer == SITE_REFUSED) ||
         !tree_has(result, "site_role"))
         findings_add(result, SITES_NONE, group->name);
@@ -145,6 +169,11 @@ bool site_plan_make(const struct site_plan *plan, json_t *result)
         findings_add(
             result, SITES_MAY_BE_PROMOTED, group->name,
             add_time(result, "last_contact", (int64_t)plan->sites.other.at_ms));
+    else if (plan->order == SITE_ORDER_TRIAL)
+        check_trial(plan, result);
+    else if (plan->order == SITE_ORDER_DISCARD &&
+             !tree_has(plan->call, "agent"))
+        findings_add(result, SITES_TRIAL_APART, group->name);
     else if (plan->order == SITE_ORDER_FOLLOW)
         findings_add(result, SITES_SET_ASIDE, group->name);
     return true;

@@ -13,7 +13,7 @@
 struct site_plan {
     const struct group *group;
     enum site_order order;
-    bool accepts_lag;
+    bool accepts_lag, keeps_trial;
     const json_t *call; /* the last of sites_call */
     struct record record;
     struct sites sites;

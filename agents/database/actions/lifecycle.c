@@ -216,7 +216,7 @@ static bool was_replaced(const struct record *record, const char *self)
     const struct record_node *own = record_get(record, self);
 
     return record->term > 0 && strcmp(record->primary, self) != 0 &&
-           own != NULL && !own->member && !own->foreign;
+           own != NULL && !own->member && !own->foreign && own->delay_s == 0;
 }
 
 static int start_server(struct action *action)
@@ -365,6 +365,16 @@ static void describe(struct action *action, const struct program_seen *program,
     retention_tend(action, program->promoted, lags, &details.text);
     details_publish(&details, &action->failover, lags);
     buf_free(&details.text);
+    /* The metric, and so the alert, has only the lag that is not intended. */
+    for (struct tally_lag *lag = lags->list; lag < lags->list + lags->count;
+         lag++) {
+        const int64_t delay_ms =
+            1000LL *
+            node_list_delay_s(action->failover.policy.delayed, lag->node);
+
+        if (lag->ms > 0)
+            lag->ms = lag->ms > delay_ms ? lag->ms - delay_ms : 0;
+    }
     handback_answer(action);
 }
 
@@ -526,7 +536,9 @@ static int take_role(struct action *action, bool again)
     }
     if (result == FAILOVER_DONE)
         role_tell(ocf,
-                  action->failover.out.relays ? ROLE_TAKEN : ROLE_CONFIRMED);
+                  action->failover.out.relays || action->failover.out.in_trial
+                      ? ROLE_TAKEN
+                      : ROLE_CONFIRMED);
     events_note_promotion(action);
     return action_exit_code(action, role_publish(action, result, true));
 }

@@ -44,6 +44,7 @@ int failover_read_record(struct failover *failover, struct record *record)
     if (rc != 0 || record->site.role == SITE_NONE)
         return rc;
     failover->out.relays = site_is_standby(record);
+    failover->out.in_trial = record->site.role == SITE_TRIAL;
     if (!site_may_open(record) && record->site.role != SITE_CLOSING &&
         record->site.role != SITE_TAKING)
         note_informed(failover);
@@ -298,7 +299,8 @@ int failover_set_sync(struct failover *failover, const struct record *record)
 
         members.list[members.count++] = (struct driver_standby){
             node->name, record->changing ? node->next : node->member,
-            node_list_has(failover->policy.nosync, node->name)};
+            node_list_has(failover->policy.nosync, node->name),
+            node->delay_s > 0};
     }
     return failover->driver->set_sync(failover->driver_context, &members);
 }
@@ -525,9 +527,57 @@ enum failover_result failover_report(struct failover *failover, bool ending,
     return rc == 0 ? result : FAILOVER_UNKNOWN;
 }
 
+unsigned failover_delay_s(const struct failover *failover,
+                          const struct record *record)
+{
+    const struct record_node *own = record_get(record, failover->self);
+    const unsigned given =
+        node_list_delay_s(failover->policy.delayed, failover->self);
+
+    return given == 0 && failover->policy.keeps_delay && own != NULL
+               ? own->delay_s
+               : given;
+}
+
+bool failover_relay_copies(const struct record *record)
+{
+    const struct record_node *source = record_get(record, record->primary);
+
+    return site_is_standby(record) && record_is_final(record, source) &&
+           source->copies > 0;
+}
+
+bool failover_stays_delayed(const struct failover *failover,
+                            const struct record *record)
+{
+    const struct record_node *own = record_get(record, failover->self);
+
+    return own != NULL && own->delay_s > 0 && own->copies == 0 &&
+           failover_delay_s(failover, record) > 0 &&
+           !failover_relay_copies(record);
+}
+
+/* Without the record, no position could be reported anyway. */
 enum failover_result failover_demote(struct failover *failover, bool ending)
 {
-    return failover_report(failover, ending, false);
+    struct record record;
+
+    if ((!failover->policy.keeps_delay &&
+         !node_list_has(failover->policy.delayed, failover->self)) ||
+        !failover->driver->is_delayed(failover->driver_context))
+        return failover_report(failover, ending, false);
+    const bool known = failover_read_record(failover, &record) == 0;
+
+    if (known && !failover_stays_delayed(failover, &record))
+        return failover_report(failover, ending, false);
+    failover->out.state = HEALTH_WAITING;
+    failover->out.why[0] = '\0';
+    const int rc = failover->driver->suspend(failover->driver_context, NULL);
+
+    if (rc == EINPROGRESS)
+        return FAILOVER_WAITS;
+    return rc == 0 && !known ? FAILOVER_UNKNOWN
+                             : failover_driver_result(failover, rc);
 }
 
 enum failover_result failover_report_restore(struct failover *failover)

@@ -132,6 +132,7 @@ struct failover_out {
     bool weakened;  /* commits wait for fewer standbys from now on */
     bool in_doubt;  /* they still wait for one that falters: look again soon */
     bool relays;    /* the record was last seen as that of a standby site */
+    bool in_trial;  /* or as that of a trial */
     bool move_is_due; /* it still serves: close it in an `unhurried` monitor */
     /* Of a relay in HEALTH_PRIMARY. "": it follows the other site. */
     char relay_trouble[SITE_WHY_BYTES];
@@ -193,7 +194,7 @@ enum failover_result {
     FAILOVER_AGAIN     /* read the record again; no function below returns it */
 };
 
-/* `ending`: the current primary is about to be replaced. */
+/* `ending`: the current primary is about to be replaced. A delayed standby is only suspended. */
 enum failover_result failover_demote(struct failover *failover, bool ending);
 
 /* For a server that cannot start because its data are being restored: records them as

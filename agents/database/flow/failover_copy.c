@@ -197,7 +197,7 @@ static enum failover_result begin_copy(struct failover *failover,
     if (result != FAILOVER_DONE)
         return result;
     if (!record_is_final(&old, record_get(&old, failover->self))) {
-        result = failover_demote(failover, false);
+        result = failover_report(failover, false, false);
         if (result != FAILOVER_DONE)
             return result;
     }

@@ -112,7 +112,7 @@ enum failover_order failover_order(const struct failover *failover,
 
     /* A former primary that has not been isolated yet is neither final nor a member. */
     if (!record_is_primary(record, failover->self)) {
-        if (own != NULL && !own->final && !own->member)
+        if (own != NULL && !own->final && !own->member && own->delay_s == 0)
             return FAILOVER_BARRED;
         return failover_may_succeed(failover, record, lease) ? FAILOVER_WATCH
                                                              : FAILOVER_IDLE;

@@ -294,7 +294,7 @@ static enum failover_result close_server(struct failover *failover,
                          record_successor(record));
     else
         failover_explain(failover, "Pacemaker has chosen another node");
-    return failover_demote(failover, false);
+    return failover_report(failover, false, false);
 }
 
 /* Pacemaker may have promoted this successor while the record was out of reach. Returns as a store does. */
@@ -388,15 +388,12 @@ enum failover_result failover_monitor_primary(struct failover *failover)
 static bool follows(const struct record *record, const char *self,
                     const struct driver_status *status)
 {
-    const struct record_node *own = record_get(record, self),
-                             *source = record_get(record, record->primary);
+    const struct record_node *own = record_get(record, self);
 
-    /* The relay's copy waits until its standbys are isolated. */
-    if (site_is_standby(record) && record_is_final(record, source) &&
-        source->copies > 0)
+    if (failover_relay_copies(record))
         return false;
-    return own != NULL && own->member && !own->final && own->copies == 0 &&
-           own->term == record->term &&
+    return own != NULL && (own->member || own->delay_s > 0) && !own->final &&
+           own->copies == 0 && own->term == record->term &&
            strcmp(status->source, record->primary) == 0;
 }
 
@@ -405,7 +402,7 @@ static enum failover_reads assess_reads(struct failover *failover,
                                         const struct record *record,
                                         const struct driver_status *status)
 {
-    if (status->refused)
+    if (status->refused || failover_delay_s(failover, record) > 0)
         return FAILOVER_READS_OLD;
     if (!follows(record, failover->self, status))
         return FAILOVER_READS_AS_BEFORE;
@@ -445,15 +442,20 @@ static bool is_donor(const struct record *record, const char *self)
 
 /* `resumes`: as `follow_successor` of driver.h requires. */
 static enum failover_result start_following(struct failover *failover,
-                                            const char *node, bool resumes)
+                                            const struct record *record,
+                                            bool resumes)
 {
     const struct driver *driver = failover->driver;
+    const unsigned delay_s = record_get(record, failover->self)->delay_s;
+    const char *node = record->primary;
 
     failover->out.state = HEALTH_STALLED;
     if (failover->out.why[0] == '\0')
         failover_explain(failover, "connecting to %s", node);
     const int rc =
-        resumes && driver->follow_successor != NULL
+        delay_s > 0
+            ? driver->follow_delayed(failover->driver_context, node, delay_s)
+        : resumes && driver->follow_successor != NULL
             ? driver->follow_successor(failover->driver_context, node)
             : driver->follow(failover->driver_context, node);
 
@@ -473,7 +475,7 @@ static enum failover_result keep_following(struct failover *failover,
     failover_explain(failover, "%s", status->trouble);
     failover->out.reason = health_make_reason(status->trouble_code, "");
     if (status->stopped && !failover->out.followed)
-        return start_following(failover, record->primary, false);
+        return start_following(failover, record, false);
     failover->out.state = status->trouble[0] != '\0' || status->stopped
                               ? HEALTH_STALLED
                               : HEALTH_STREAMING;
@@ -586,7 +588,7 @@ static enum failover_result join(struct failover *failover,
             return failover_again(failover_write_result(rc));
         failover_lease_watch(failover, &decision.next);
         result = start_following(
-            failover, decision.node,
+            failover, &decision.next,
             failover->mode.lingered && status->source[0] == '\0' &&
                 status->position.count > 0 &&
                 position_has(&record->base, &status->position));
@@ -628,6 +630,78 @@ static bool is_change_independent(struct failover *failover)
     return others >= view.record.next_acks;
 }
 
+/* Its backlog may have writes that the new term lacks. They go before the record says that it has joined. */
+static int trim_backlog(struct failover *failover, const struct record *record,
+                        struct driver_status *status)
+{
+    const int rc =
+        failover->driver->suspend(failover->driver_context, &record->base);
+
+    return rc != 0 ? rc : failover_monitor_server(failover, status);
+}
+
+static enum failover_result join_delayed(struct failover *failover,
+                                         const struct record *record,
+                                         struct driver_status *status)
+{
+    const struct record_node *own = record_get(record, failover->self);
+    const bool resumes = own->delay_s > 0 && own->term == record->term;
+    struct decision decision;
+    int rc = own->final || resumes ? 0 : trim_backlog(failover, record, status);
+
+    if (rc != 0)
+        return failover_driver_result(failover, rc == EINPROGRESS ? EBUSY : rc);
+    decision_join(
+        record, failover->self, &status->position,
+        resumes ? POSITION_BEHIND
+                : failover_site_to_relay(failover, record, &status->position),
+        &decision);
+    if (decision.verdict != VERDICT_GO || status->refused)
+        return own->final || status->refused
+                   ? join(failover, record, status)
+                   : failover_again(failover_report(failover, false, false));
+    if (!members_delay(record, failover->self,
+                       failover_delay_s(failover, record), &decision.next)) {
+        failover_explain(failover,
+                         "its delay begins when %s has recorded that other "
+                         "standbys have its writes",
+                         record->primary);
+        return FAILOVER_WAITS;
+    }
+    rc = failover_write_record(failover, STATE_ON_JOIN, record, &decision.next);
+    return rc != 0 ? failover_again(failover_write_result(rc))
+                   : start_following(failover, &decision.next, false);
+}
+
+/* For a node that has a delay, or should have one. A report precedes its beginning, and is its end. */
+static enum failover_result tend_delayed(struct failover *failover,
+                                         const struct record *record,
+                                         struct driver_status *status)
+{
+    const struct record_node *own = record_get(record, failover->self);
+    const bool emptied =
+        status->empty && (own->position.count > 0 || !record->complete);
+
+    if (!own->final && (emptied || !failover_stays_delayed(failover, record)))
+        return failover_again(failover_report(failover, false, false));
+    if (record->term == 0 || record->ending ||
+        !record_is_primary(record, record->primary))
+        return join(failover, record, status);
+    /* A driver may drop the backlog, and get it again from the primary. */
+    if (!own->final && status->stopped &&
+        failover->try_port(failover->online_context, record->primary) !=
+            FAILOVER_PORT_OPEN) {
+        failover->out.state = HEALTH_STALLED;
+        failover_explain(failover, "no connection to %s", record->primary);
+        return FAILOVER_WAITS;
+    }
+    if (follows(record, failover->self, status) && !status->refused &&
+        status->delay_s == own->delay_s &&
+        own->delay_s == failover_delay_s(failover, record))
+        return keep_following(failover, record, status);
+    return join_delayed(failover, record, status);
+}
+
 static enum failover_result check_standby(struct failover *failover)
 {
     struct provenance_data data;
@@ -657,6 +731,8 @@ static enum failover_result check_standby(struct failover *failover)
     }
     const struct record_node *own = record_get(&record, failover->self);
 
+    if (own->delay_s > 0 || failover_delay_s(failover, &record) > 0)
+        return tend_delayed(failover, &record, &status);
     /* The node that is about to be promoted waits for this one's position. */
     if (record.ending && !record_is_final(&record, own))
         return failover_demote(failover, false);

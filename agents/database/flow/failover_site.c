@@ -41,7 +41,7 @@ static enum failover_result change(struct failover *failover,
 static const char *find_older(const struct fitness_view *view)
 {
     for (size_t i = 0; i < view->record.count; i++) {
-        if (view->health[i].format < RECORD_FORMAT &&
+        if (view->health[i].format < RECORD_FORMAT_SITE &&
             (view->online[i] || view->record.nodes[i].member))
             return view->record.nodes[i].name;
     }
@@ -93,6 +93,15 @@ bool failover_site_report(struct failover *failover, struct site_report *own)
         own->lag.bytes = own->lag.ms = -1;
         snprintf(own->why, sizeof own->why, "%s is stopped, or not monitored",
                  relay->name);
+    }
+    if (own->role == SITE_TRIAL)
+        own->position = view.record.site.fork;
+    if (site_is_trial(own->role)) {
+        own->role = SITE_STANDBY;
+        own->sound = false;
+        snprintf(own->why, sizeof own->why,
+                 "it is in a trial. To end that: hotwarm site discard %s",
+                 failover->policy.resource);
     }
     if (own->role == SITE_NONE && find_older(&view) != NULL)
         snprintf(own->why, sizeof own->why,
@@ -445,7 +454,7 @@ static const char *find_more(const struct fitness_view *view,
         const struct record_node *node = &record->nodes[i];
 
         if (node->final && !node->diverged && node->copies == 0 &&
-            !view->policy->absent[i] &&
+            !view->policy->absent[i] && node->term > record->site.discarded &&
             position_compare(until, &node->position) == POSITION_BEHIND) {
             source = node->name;
             *until = node->position;
@@ -488,7 +497,9 @@ static enum failover_result take(struct failover *failover)
         return result;
     if (failover_read_view(failover, &view) != 0)
         return FAILOVER_UNKNOWN;
-    if (view.record.site.role != SITE_TAKING || !leads(failover, &view.record))
+    if ((view.record.site.role != SITE_TAKING &&
+         view.record.site.role != SITE_TRYING) ||
+        !leads(failover, &view.record))
         return FAILOVER_AGAIN;
     data = failover_data_of(&status);
     if (decision_is_surprised(&view.record, failover->self, &data))
@@ -615,7 +626,7 @@ bool failover_site_admits(const struct failover *failover,
 {
     return site_may_open(record) &&
            (failover->site == NULL || failover->mode.informed ||
-            failover->out.writable);
+            failover->out.writable || record->site.role == SITE_TRIAL);
 }
 
 static enum failover_result advance(struct failover *failover,
@@ -634,6 +645,7 @@ static enum failover_result advance(struct failover *failover,
     case SITE_STANDBY:
         return relay(failover);
     case SITE_TAKING:
+    case SITE_TRYING:
         return take(failover);
     case SITE_CLOSING:
         if (!defers_move(failover))
@@ -643,6 +655,7 @@ static enum failover_result advance(struct failover *failover,
         return FAILOVER_DONE;
     case SITE_NONE:
     case SITE_ACTIVE:
+    case SITE_TRIAL:
         break;
     default:
         return stay_closed(failover, record->site.role);

@@ -58,7 +58,18 @@ enum failover_result failover_open_server(struct failover *failover,
 unsigned failover_count_awaited(struct failover *failover,
                                 const struct record *record);
 
-/* Isolates the server and records its position. `copied`: the data were just copied from
+/* The delay that this node should have; 0: none. */
+unsigned failover_delay_s(const struct failover *failover,
+                          const struct record *record);
+
+/* Whether the record has this node as delayed, and nothing there ends that. */
+bool failover_stays_delayed(const struct failover *failover,
+                            const struct record *record);
+
+/* Whether the relay's copy waits until its standbys have reported. */
+bool failover_relay_copies(const struct record *record);
+
+/* Isolates the server, ends its delay, and records its position. `copied`: the data were just copied from
  * another node. */
 enum failover_result failover_report(struct failover *failover, bool ending,
                                      bool copied);

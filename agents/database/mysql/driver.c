@@ -65,7 +65,8 @@ static bool end_delay(struct mysql_conn *conn)
     const struct mysql_dialect *dialect = mysql_dialect_of(conn);
 
     return mysql_conn_number(conn, "SQL_Delay") == 0 ||
-           (mysql_dialect_exec(conn, dialect->end_delay[0]) &&
+           (mysql_sync_enable(conn, dialect->standby, false) &&
+            mysql_dialect_exec(conn, dialect->end_delay[0]) &&
             mysql_dialect_exec(conn, dialect->end_delay[1]) &&
             mysql_dialect_exec(conn, dialect->end_delay[2]) &&
             mysql_source_query(conn));
@@ -130,7 +131,8 @@ static void log_unapplied(const struct mysql_session *session)
             *applier != '\0' ? applier : own);
 }
 
-static int stop_replication(struct mysql_session *session)
+/* Unless it `applies` the relay log, that is dropped. */
+static int stop_replication(struct mysql_session *session, bool applies)
 {
     struct mysql_conn *conn = session->conn;
     const struct ocf *ocf = session->ocf;
@@ -159,7 +161,7 @@ static int stop_replication(struct mysql_session *session)
     if (resumed && !recovering && mysql_errant_resume(ocf, conn) != 0)
         return mysql_session_fail(
             session, "cannot compare gtid_binlog_pos with gtid_slave_pos");
-    if (followed)
+    if (followed && applies)
         rc = apply_relay_log(session);
     if (rc == EINPROGRESS)
         return rc;
@@ -191,7 +193,7 @@ static int demote(void *context)
     if (!mysql_lockout_lift(session->conn))
         return mysql_session_fail(session,
                                   "cannot unlock the replication accounts");
-    rc = stop_replication(session);
+    rc = stop_replication(session, true);
     if (rc != 0)
         return rc;
     if (!mysql_errant_end_filtered(session->database, session->conn) ||
@@ -199,6 +201,32 @@ static int demote(void *context)
         return mysql_session_fail(session, "cannot make the server read-only");
     mysql_errant_demote(session->ocf, session->conn);
     return mysql_myisam_bar_promotion(session->database);
+}
+
+/* A power cut may have damaged the file with the setting. */
+static bool is_delayed(void *context)
+{
+    struct mysql_session *session = context;
+
+    return mysql_crash_marker_is_following(session->ocf) &&
+           (mysql_session_connect(session) != 0 ||
+            mysql_crash_marker_is_truncated(session->ocf, session->conn) ||
+            !mysql_source_query(session->conn) ||
+            mysql_conn_number(session->conn, "SQL_Delay") > 0);
+}
+
+/* The relay log stays until there is a new source, in case all other nodes are lost. */
+static int suspend(void *context, const struct position *base)
+{
+    struct mysql_session *session = context;
+    const int rc = mysql_closing_close(session);
+
+    if (rc != 0)
+        return rc;
+    if (!mysql_source_stop(session->ocf, session->conn, "") ||
+        !mysql_sync_enable(session->conn, session->dialect->standby, false))
+        return mysql_session_fail(session, "cannot stop replication");
+    return base != NULL ? stop_replication(session, false) : 0;
 }
 
 /* The server does not say who holds the lock. */
@@ -383,7 +411,7 @@ static int stop_for_new_source(struct mysql_session *session)
 {
     const bool shown =
         mysql_crash_marker_is_truncated(session->ocf, session->conn);
-    const int rc = stop_replication(session);
+    const int rc = stop_replication(session, true);
 
     if (rc != 0 || shown)
         return rc;
@@ -392,7 +420,17 @@ static int stop_for_new_source(struct mysql_session *session)
                : 0;
 }
 
-static int follow(void *context, const char *node)
+static bool set_delay(struct mysql_conn *conn, unsigned delay_s)
+{
+    return mysql_conn_exec(conn, "CHANGE %s_delay=%u",
+                           mysql_conn_is_mariadb(conn)
+                               ? "MASTER TO master"
+                               : "REPLICATION SOURCE TO source",
+                           delay_s) &&
+           mysql_source_query(conn);
+}
+
+static int follow_delayed(void *context, const char *node, unsigned delay_s)
 {
     struct mysql_session *session = context;
     int rc = mysql_session_connect(session);
@@ -400,9 +438,10 @@ static int follow(void *context, const char *node)
 
     if (rc != 0)
         return rc;
-    if (mysql_backlog_can_resume(session, node))
+    if (delay_s == 0 && mysql_backlog_can_resume(session, node))
         return resume(session, node);
-    rc = stop_for_new_source(session);
+    rc = delay_s == 0 ? stop_for_new_source(session)
+                      : stop_replication(session, false);
     /* Each monitor calls this again until `node` is the source. */
     if (rc == EINPROGRESS)
         return 0;
@@ -420,13 +459,16 @@ static int follow(void *context, const char *node)
     if (drop_copy(session) != OCF_SUCCESS)
         return 1;
     if (!mysql_read_only_release(session->database, session->conn) ||
-        !mysql_sync_enable(session->conn, session->dialect->standby,
-                           mysql_param_acknowledges(
-                               session->ocf, session->database->self, node)))
+        !mysql_sync_enable(
+            session->conn, session->dialect->standby,
+            delay_s == 0 && mysql_param_acknowledges(
+                                session->ocf, session->database->self, node)))
         return mysql_session_fail(session, "cannot start replication");
     rc = change_source(session, node);
     if (rc != 0)
         return rc;
+    if (delay_s > 0 && !set_delay(session->conn, delay_s))
+        return mysql_session_fail(session, "cannot delay replication");
     /* Replication stays stopped, and the status names the filter. */
     if (mysql_source_filter(session->conn) != NULL)
         return 0;
@@ -442,6 +484,11 @@ static int follow(void *context, const char *node)
            ocf_now_ms() < until)
         poll(NULL, 0, PAUSE_MS);
     return 0;
+}
+
+static int follow(void *context, const char *node)
+{
+    return follow_delayed(context, node, 0);
 }
 
 /* --- full copies --- */
@@ -596,6 +643,9 @@ const struct driver mysql_driver = {.monitor = upkeep_and_report,
                                     .await_replay = mysql_backlog_await,
                                     .has_applied = mysql_backlog_has_applied,
                                     .follow = follow,
+                                    .follow_delayed = follow_delayed,
+                                    .suspend = suspend,
+                                    .is_delayed = is_delayed,
                                     .fetch = fetch,
                                     .rebuild = rebuild,
                                     .forget_copy = forget_copy,

@@ -13,6 +13,7 @@
 #include "agents/database/mysql/site.h"
 #include "agents/database/mysql/skipped.h"
 #include "agents/database/mysql/source.h"
+#include "agents/database/mysql/status.h"
 #include "agents/database/mysql/user.h"
 #include "agents/database/report/inspection.h"
 #include "agents/database/support/budget.h"
@@ -250,7 +251,8 @@ static bool check_replay(const struct check *check)
     if (filter != NULL)
         inspection_fail(check->inspection, check->row,
                         "the replication filter %s skips writes", filter);
-    if (mysql_conn_number(check->conn, "SQL_Delay") > 0)
+    if (mysql_conn_number(check->conn, "SQL_Delay") > 0 &&
+        !mysql_status_may_delay(check->session->database))
         inspection_fail(check->inspection, check->row,
                         "%s_DELAY holds back each write for %s seconds",
                         check->session->dialect->primary,

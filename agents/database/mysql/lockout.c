@@ -80,7 +80,7 @@ int mysql_lockout_announce(const struct database *database,
     if (!ok)
         return database_trouble(database, "%s", store.why);
     own = record_get(&record, database->self);
-    return own != NULL && own->member
+    return own != NULL && (own->member || own->delay_s > 0)
                ? 0
                : database_trouble(database, "%s has to join again",
                                   database->self);
@@ -104,7 +104,8 @@ static void append(char list[LIST_BYTES], const char *more)
 static bool is_excluded(const struct database *database,
                         const struct driver_standby *node)
 {
-    return !node->counts && strcasecmp(node->name, database->self) != 0;
+    return !node->counts && !node->delayed &&
+           strcasecmp(node->name, database->self) != 0;
 }
 
 /* If a semi-synchronous standby connects while its old connection is silent, MariaDB waits for
@@ -170,7 +171,7 @@ static bool excluded_is_connected(struct mysql_conn *conn,
         return true;
     do {
         for (size_t i = 0; i < members->count; i++) {
-            if (!members->list[i].counts &&
+            if (!members->list[i].counts && !members->list[i].delayed &&
                 strcasecmp(members->list[i].name,
                            mysql_conn_text(conn, "Host")) == 0)
                 return true;

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agents/database/mysql/clients.h"
+#include "agents/database/mysql/group.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/source.h"
 
@@ -58,7 +59,17 @@ static void add_lag(const char *self, const struct mysql_conn *conn,
                       : TALLY_UNKNOWN);
 }
 
-static void diagnose(const struct ocf *ocf, struct mysql_conn *conn,
+bool mysql_status_may_delay(const struct database *database)
+{
+    const struct record_node *own;
+    struct record record;
+
+    return mysql_group_read(database, &record) &&
+           (own = record_get(&record, database->self)) != NULL &&
+           own->delay_s > 0;
+}
+
+static void diagnose(const struct database *database, struct mysql_conn *conn,
                      const char *sql_error, uint64_t behind_s,
                      struct driver_status *status)
 {
@@ -66,8 +77,11 @@ static void diagnose(const struct ocf *ocf, struct mysql_conn *conn,
                *error = mysql_conn_text(conn, "Last_IO_Error");
     const size_t size = sizeof status->trouble;
     const bool mariadb = mysql_conn_is_mariadb(conn);
+    const bool delayed =
+        status->delay_s > 0 && mysql_status_may_delay(database);
     char *text = status->trouble;
 
+    behind_s -= behind_s < status->delay_s ? behind_s : status->delay_s;
     if (filter == NULL && mysql_conn_number(conn, "Last_SQL_Errno") != 0)
         status->trouble_code = HEALTH_CANNOT_APPLY;
     if (filter != NULL)
@@ -84,13 +98,13 @@ static void diagnose(const struct ocf *ocf, struct mysql_conn *conn,
         snprintf(text, size, "replication is stopped");
     else if (!mysql_source_runs(conn, "IO"))
         snprintf(text, size, "no connection to %s", status->source);
-    else if (mysql_conn_number(conn, "SQL_Delay") > 0)
+    else if (status->delay_s > 0 && !delayed)
         snprintf(text, size,
                  "replay is delayed by %" PRIu64 " seconds, until the next "
                  "promotion. To end that now, type STOP %s there",
                  mysql_conn_number(conn, "SQL_Delay"),
                  mysql_dialect_of(conn)->standby);
-    else if (behind_s > (uint64_t)ocf_number(ocf, MYSQL_MAX_LAG)) {
+    else if (behind_s > (uint64_t)ocf_number(database->ocf, MYSQL_MAX_LAG)) {
         status->trouble_code = HEALTH_LAGS;
         snprintf(text, size, "this standby is %" PRIu64 " seconds behind",
                  behind_s);
@@ -156,8 +170,8 @@ bool mysql_status_replication(const struct database *database,
          io_errno == ACCESS_DENIED || io_errno == DENIED_BY_PLUGIN ||
          (sql_errno == 0 && mysql_source_is_stopped(conn, "SQL")));
     add_lag(database->self, conn, &status->position, behind, lags);
-    diagnose(database->ocf, conn, sql_error, strtoull(behind, NULL, 10),
-             status);
+    status->delay_s = (unsigned)mysql_conn_number(conn, "SQL_Delay");
+    diagnose(database, conn, sql_error, strtoull(behind, NULL, 10), status);
     /* If the IO thread is stopped too, MariaDB would delete the relay log. */
     return sql_errno != 0 && !status->refused && !io_stopped && !needs_new_log;
 }

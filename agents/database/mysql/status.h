@@ -26,4 +26,7 @@ bool mysql_status_replication(const struct database *database,
 /* For struct database_kind. */
 void mysql_status_lag(void *context, bool promoted, struct tally_lags *lags);
 
+/* Whether the record has this node as a delayed standby. */
+bool mysql_status_may_delay(const struct database *database);
+
 #endif

@@ -122,9 +122,11 @@ static void tend_replication(struct mysql_session *session,
     if (status->trouble[0] == '\0' || strcmp(status->source, SITE_NODE) == 0)
         status->stopped =
             status->stopped ||
-            mysql_conn_count(
-                conn, "SELECT @@rpl_semi_sync_%s_enabled<>%d", standby,
-                mysql_param_acknowledges(ocf, database->self, status->source));
+            mysql_conn_count(conn, "SELECT @@rpl_semi_sync_%s_enabled<>%d",
+                             standby,
+                             status->delay_s == 0 &&
+                                 mysql_param_acknowledges(ocf, database->self,
+                                                          status->source));
 }
 
 static int tend_standby(struct mysql_session *session,

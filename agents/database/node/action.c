@@ -201,6 +201,34 @@ static bool does_without_group(const struct ocf *ocf)
            strcmp(name, "demote") == 0 || strcmp(name, "stop") == 0;
 }
 
+/* A mistake must neither make a standby apply what it holds back, nor leave sync_strict without standbys. */
+static void read_marks(struct action *action)
+{
+    const struct ocf *ocf = action->ocf;
+    struct decision_policy *policy = &action->failover.policy;
+    const char *list = action->kind->driver->suspend != NULL
+                           ? ocf_text(ocf, DATABASE_DELAYED)
+                           : "";
+    char name[NODES_NAME_BYTES];
+    unsigned count = 0;
+
+    for (const char *rest = list; node_list_next(&rest, name, sizeof name);
+         count++)
+        policy->keeps_delay |=
+            nodes_look(&action->database.nodes, name, NULL) == NODES_ABSENT;
+    if (count > 0 && (!ocf_good(ocf, DATABASE_DELAYED) ||
+                      (policy->strict &&
+                       count + action->kind->acks(ocf) >= policy->expected))) {
+        policy->keeps_delay = true;
+        list = "";
+    }
+    policy->delayed = list;
+    snprintf(action->nofailover, sizeof action->nofailover, "%s %s", list,
+             ocf_text(ocf, DATABASE_NOFAILOVER));
+    snprintf(action->nosync, sizeof action->nosync, "%s%s%s", list,
+             *list != '\0' ? " " : "", ocf_text(ocf, DATABASE_NOSYNC));
+}
+
 void action_begin_apart(struct action *action, struct ocf *ocf)
 {
     const struct database_kind *kind = ocf_kind(ocf);
@@ -243,8 +271,8 @@ void action_begin_apart(struct action *action, struct ocf *ocf)
         .policy = {.resource = ocf_instance(ocf),
                    .strict = ocf_number(ocf, DATABASE_STRICT) == 1,
                    .expected = count_instances(&database->nodes),
-                   .nofailover = ocf_text(ocf, DATABASE_NOFAILOVER),
-                   .nosync = ocf_text(ocf, DATABASE_NOSYNC),
+                   .nofailover = action->nofailover,
+                   .nosync = action->nosync,
                    .leaving = leaving_read(ocf, action->leaving),
                    .despite_loss =
                        strcmp(ocf_text(ocf, DATABASE_LOSS), "promote") == 0},
@@ -260,6 +288,7 @@ void action_begin_apart(struct action *action, struct ocf *ocf)
         .note_copy = note_copy,
         .online_context = action,
         .now_ms = event_now_ms()};
+    read_marks(action);
 }
 
 void action_take_defects(struct action *action, const struct buf *defects)

@@ -45,6 +45,7 @@ struct action {
     char mute[PROGRAM_WHY_MAX]; /* why agent_port does not work */
     char trouble[DRIVER_TROUBLE_BYTES];
     char leaving[LEAVING_BYTES];
+    char nofailover[2 * NODE_LIST_BYTES], nosync[2 * NODE_LIST_BYTES];
 };
 
 /* False when the agent is run by hand, as with pcs resource debug-start. */

@@ -192,6 +192,7 @@ static bool is_due(struct action *action, bool moves)
         return false;
     if (record.site.role != SITE_DEPOSED)
         return record.site.role == SITE_TAKING ||
+               record.site.role == SITE_TRYING ||
                (moves && record.site.role == SITE_CLOSING);
     load(action, false, &own);
     return own.role != SITE_DEPOSED;

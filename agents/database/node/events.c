@@ -335,7 +335,7 @@ static void append_late_exit(struct note *note)
     struct event event;
 
     if (note->result != FAILOVER_FAILED || own == NULL || own->final ||
-        own->member || note->heard.demoted_ms != 0)
+        own->member || own->delay_s > 0 || note->heard.demoted_ms != 0)
         return;
     event_make(&event, EVENT_FAILED, "the server has ended");
     append(note, &event, note->now_ms);

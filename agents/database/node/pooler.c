@@ -149,7 +149,7 @@ void pooler_resume(struct action *action)
                        ? list_poolers(action->ocf, text, poolers)
                        : 0;
 
-    if (action->failover.out.relays)
+    if (action->failover.out.relays || action->failover.out.in_trial)
         setenv("HOTWARM_SITE", "standby", 1);
     for (size_t i = 0; i < count; i++) {
         if (action->failover.out.opened ||

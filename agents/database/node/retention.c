@@ -121,6 +121,7 @@ static void add_node(struct survey *survey, size_t index)
 
     if (node->foreign || has_left(action, node->name))
         return;
+    member.delayed = node->delay_s > 0;
     if (node->final || member.position.count == 0)
         advance(&member, &node->position);
     if (strcmp(node->name, action->self) == 0) {
@@ -207,6 +208,9 @@ static void report_member(const struct survey *survey,
 {
     const struct record_node *node = record_get(&survey->record, member->name);
 
+    /* A trial keeps that log for its own rewind. */
+    if (node == NULL && survey->record.site.role == SITE_TRIAL)
+        return;
     if (member->presence == RETENTION_FOLLOWS)
         member->given_up = false;
     if (member->presence == RETENTION_FOLLOWS ||

@@ -36,7 +36,7 @@ struct retention_member {
     const char *name;
     struct position position;
     enum retention_presence presence;
-    bool given_up;
+    bool given_up, delayed;
 
     /* The driver sets what it knows. `kept`: the bytes of log since that position, or RETENTION_GONE.
      * The others: how much more fits, and for how long the oldest part stays. */

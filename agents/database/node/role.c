@@ -228,7 +228,8 @@ static void tell_command(const struct action *action)
     if (failover->out.successor == FAILOVER_UNREAD ||
         !ocf_given(action->ocf, DATABASE_ROLE_COMMAND))
         return;
-    if (!role_is_held(action->ocf) || failover->out.relays)
+    if (!role_is_held(action->ocf) || failover->out.relays ||
+        failover->out.in_trial)
         role_command_note(action->ocf, false, failover->out.term_name);
     else if (failover->out.serves &&
              strcmp(failover->out.primary, action->self) == 0)
@@ -243,7 +244,9 @@ enum failover_result role_publish(struct action *action,
     bool primary = promoted || failover->out.state == HEALTH_PRIMARY;
     bool had = role_is_held(action->ocf);
 
-    if (primary && result != FAILOVER_UNKNOWN && result != FAILOVER_BUSY)
+    if (failover->out.in_trial)
+        announce(action->ocf, "closed", action->mute);
+    else if (primary && result != FAILOVER_UNKNOWN && result != FAILOVER_BUSY)
         announce(action->ocf,
                  result != FAILOVER_DONE ? "closed"
                  : failover->out.relays  ? "relay"
@@ -278,7 +281,8 @@ enum failover_result role_publish(struct action *action,
     else if (promoted && failover->out.opened && result == FAILOVER_DONE)
         followers_tell(action->ocf, true);
     tell_command(action);
-    if (failover->out.serves || failover->out.overtaken)
+    if ((failover->out.serves && !failover->out.in_trial) ||
+        failover->out.overtaken)
         followers_announce(action->ocf, failover->out.serves,
                            failover->out.primary);
     if (result == FAILOVER_DONE && failover->out.state == HEALTH_PRIMARY &&

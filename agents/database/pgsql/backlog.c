@@ -151,7 +151,7 @@ bool pgsql_backlog_unblock(void *context)
 
 /* --- the first part of a demotion --- */
 
-static bool end_receiver(struct pgsql_session *session)
+bool pgsql_backlog_end_receiver(struct pgsql_session *session)
 {
     struct pgsql_conn *conn = session->conn;
     uint64_t until_ms;
@@ -226,5 +226,6 @@ bool pgsql_backlog_stop_receiving(void *context, struct position *received)
                            ocf_now_ms() +
                                DRIVER_BACKLOG_MS(session->database)) ==
                EINPROGRESS &&
-           end_receiver(session) && read_received(session, received);
+           pgsql_backlog_end_receiver(session) &&
+           read_received(session, received);
 }

@@ -18,4 +18,8 @@ bool pgsql_backlog_has_applied(void *context, uint64_t until_ms);
 bool pgsql_backlog_stop_receiving(void *context, struct position *received);
 bool pgsql_backlog_unblock(void *context);
 
+/* Removes the sources of a connected standby, and waits until its WAL receiver has ended. */
+struct pgsql_session;
+bool pgsql_backlog_end_receiver(struct pgsql_session *session);
+
 #endif

@@ -58,6 +58,23 @@ static void check_read_only(struct pgsql_conn *conn,
                         pgsql_conn_text(conn, "sourceline"));
 }
 
+static void check_delay(struct pgsql_conn *conn, struct inspection *inspection)
+{
+    if (!pgsql_conn_query(
+            conn,
+            "SELECT (setting ~ '[1-9]')::int AS delays, sourcefile, sourceline "
+            "FROM pg_show_all_file_settings() "
+            "WHERE lower(name) = 'recovery_min_apply_delay' "
+            "AND " PGSQL_PATHS_NOT_REPEATED " ORDER BY seqno DESC LIMIT 1"))
+        return;
+    inspection_checked(inspection, PRECONDITION_PGSQL_DELAY);
+    if (pgsql_conn_number(conn, "delays") == 1)
+        inspection_fail(inspection, PRECONDITION_PGSQL_DELAY,
+                        "recovery_min_apply_delay is not in force (%s line %s)",
+                        pgsql_conn_text(conn, "sourcefile"),
+                        pgsql_conn_text(conn, "sourceline"));
+}
+
 static void check_override(struct pgsql_session *session,
                            struct inspection *inspection)
 {
@@ -115,6 +132,8 @@ void pgsql_check_config(struct pgsql_session *session,
             check_override(session, inspection);
         if (is_due(session, inspection, PRECONDITION_PGSQL_READ_ONLY, stamp))
             check_read_only(conn, inspection);
+        if (is_due(session, inspection, PRECONDITION_PGSQL_DELAY, stamp))
+            check_delay(conn, inspection);
     }
     if (is_due(session, inspection, PRECONDITION_PGSQL_SESSION, stamp))
         check_session(session, inspection);

@@ -1,6 +1,7 @@
 #include "agents/database/pgsql/demote.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -9,12 +10,17 @@
 #include <syslog.h>
 
 #include "agents/common/as_user.h"
+#include "agents/database/pgsql/backlog.h"
 #include "agents/database/pgsql/config.h"
 #include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/installation.h"
+#include "agents/database/pgsql/mode.h"
+#include "agents/database/pgsql/position.h"
+#include "agents/database/pgsql/script.h"
 #include "agents/database/pgsql/shutdown.h"
 #include "agents/database/pgsql/standby_settings.h"
 #include "agents/database/pgsql/start.h"
+#include "agents/database/pgsql/status.h"
 #include "agents/database/pgsql/unready.h"
 
 enum { READERS_MS = 2000, RESTORE_MS = 3000, LEAST_MS = 5000 };
@@ -192,6 +198,8 @@ int pgsql_demote(void *context)
     int rc = stop_writes(session);
     bool stale;
 
+    if (rc == 0)
+        rc = pgsql_mode_apply(session, 0, false);
     if (rc != 0 || session->unready)
         return rc;
     pgsql_copy_allow(&session->paths);
@@ -208,4 +216,79 @@ int pgsql_demote(void *context)
         return 0;
     rc = pgsql_session_restart(session);
     return rc != 0 || session->unready ? rc : finish_replay(session);
+}
+
+/* --- a delayed standby --- */
+
+bool pgsql_demote_is_delayed(void *context)
+{
+    struct pgsql_session *session = context;
+
+    return pgsql_session_find_paths(session) &&
+           pgsql_mode_delay_s(&session->paths) > 0;
+}
+
+/* Whether there may be a record at `fork`. After a start, the server does not know how far its WAL reaches. */
+static bool has_wal_at(struct pgsql_conn *conn,
+                       const struct pgsql_position_text *fork, uint64_t lsn)
+{
+    return !PGSQL_CONN_HOLDS(
+        conn,
+        "SELECT pg_last_wal_receive_lsn() <= '%s' OR "
+        "coalesce(encode(pg_read_binary_file('pg_wal/%08lX%08" PRIX64
+        "' || upper(lpad(to_hex(low / bytes_per_wal_segment), 8, '0')), low %% "
+        "bytes_per_wal_segment, 8, true), 'hex'), '') "
+        "~ '^0*$' FROM pg_control_init(), int8(%" PRIu64 ") low",
+        fork->lsn, strtoul(fork->timeline, NULL, 10), lsn >> 32,
+        lsn & UINT32_MAX);
+}
+
+/* The server replays all of its own WAL before it asks its source, also beyond a fork. It receives the next
+ * timeline only after that, so there is one timeline to cut. */
+static int end_wal_at(struct pgsql_session *session,
+                      const struct position *base)
+{
+    const struct pgsql_paths *paths = &session->paths;
+    struct pgsql_position_text fork;
+    struct position position;
+    bool stale;
+    const int rc = pgsql_status_position(session, &position);
+
+    if (rc != 0 || !position_has(base, &position))
+        return rc;
+    position.parts[0].last = position_last(base, position.parts[0].author);
+    pgsql_position_end(&position, &fork);
+    if (!remove_later_histories(session, &stale))
+        return pgsql_session_query_failed(session);
+    if (!has_wal_at(session->conn, &fork, position.parts[0].last))
+        return stale ? pgsql_session_restart(session) : 0;
+    ocf_log(session->ocf, LOG_NOTICE,
+            "restarting the standby without its WAL after %s, which the "
+            "primary lacks",
+            fork.lsn);
+    if (pgsql_session_shut_down(session) != OCF_SUCCESS)
+        return 1;
+    /* This fails if replay has passed the fork meanwhile. The position then shows that. */
+    PGSQL_SCRIPT(paths, "end_wal", paths->bin, paths->data, fork.timeline,
+                 fork.lsn);
+    return pgsql_session_restart(session);
+}
+
+/* An administrator's pause stays. While replay waits, nothing else would end the WAL receiver. */
+int pgsql_demote_suspend(void *context, const struct position *base)
+{
+    struct pgsql_session *session = context;
+    int rc = stop_writes(session);
+
+    if (rc == 0 && !session->unready)
+        rc = pgsql_session_is_paused(session) &&
+                     pgsql_standby_settings_are_outgrown(session)
+                 ? resume_replay(session)
+                 : stop_replication(session);
+    if (rc != 0 || session->unready)
+        return rc;
+    if (!pgsql_backlog_end_receiver(session))
+        return database_trouble(session->database,
+                                "the WAL receiver has not ended yet");
+    return base != NULL ? end_wal_at(session, base) : 0;
 }

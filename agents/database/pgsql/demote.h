@@ -16,4 +16,8 @@
 /* `demote` of driver.h. `context` is a struct pgsql_session, which may be unready after 0. */
 int pgsql_demote(void *context);
 
+/* `is_delayed` and `suspend`, likewise. */
+bool pgsql_demote_is_delayed(void *context);
+int pgsql_demote_suspend(void *context, const struct position *base);
+
 #endif

@@ -9,6 +9,7 @@
 #include "agents/common/as_user.h"
 #include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/demote.h"
+#include "agents/database/pgsql/mode.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/position.h"
 #include "agents/database/pgsql/receiver.h"
@@ -155,16 +156,28 @@ static int discard_frozen_slots(struct pgsql_session *session)
     const int rc = pgsql_session_restart(session);
 
     /* The server replays its WAL again. */
-    return rc == 0 ? pgsql_demote(session) : rc;
+    return rc == 0 && pgsql_mode_delay_s(&session->paths) == 0
+               ? pgsql_demote(session)
+               : rc;
 }
 
 int pgsql_follow(void *context, const char *node)
 {
+    return pgsql_follow_delayed(context, node, 0);
+}
+
+int pgsql_follow_delayed(void *context, const char *node, unsigned delay_s)
+{
     struct pgsql_session *session = context;
     char trouble[DRIVER_TROUBLE_BYTES];
     enum pgsql_receiver_origin origin;
-    int rc = pgsql_demote(session);
+    int rc = pgsql_session_find_paths(session)
+                 ? pgsql_mode_apply(session, delay_s, true)
+                 : 1;
 
+    if (rc == 0)
+        rc = delay_s > 0 ? pgsql_demote_suspend(session, NULL)
+                         : pgsql_demote(session);
     if (rc == 0 && pgsql_slot_frozen_confirm(session))
         rc = discard_frozen_slots(session);
     if (rc == EINPROGRESS)

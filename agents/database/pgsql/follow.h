@@ -13,8 +13,9 @@
 
 #include "agents/database/driver.h"
 
-/* `follow`, `follow_successor` and `fetch` of driver.h. `context` is a struct pgsql_session. */
+/* `follow`, `follow_delayed`, `follow_successor` and `fetch` of driver.h. `context` is a struct pgsql_session. */
 int pgsql_follow(void *context, const char *node);
+int pgsql_follow_delayed(void *context, const char *node, unsigned delay_s);
 int pgsql_follow_successor(void *context, const char *node);
 int pgsql_follow_fetch(void *context, const char *node,
                        const struct position *until);

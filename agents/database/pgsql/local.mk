@@ -34,6 +34,7 @@ driver_sources += \
 	agents/database/pgsql/hba.c agents/database/pgsql/hba.h \
 	agents/database/pgsql/libpq.c agents/database/pgsql/libpq.h \
 	agents/database/pgsql/login.c agents/database/pgsql/login.h \
+	agents/database/pgsql/mode.c agents/database/pgsql/mode.h \
 	agents/database/pgsql/param.c agents/database/pgsql/param.h \
 	agents/database/pgsql/paths.c agents/database/pgsql/paths.h \
 	agents/database/pgsql/position.c agents/database/pgsql/position.h \

@@ -7,7 +7,7 @@
  *            /var/lib/pgsql/data/postgresql.conf
  *
  * NAMES (tests/ocf/run-pgsql-versions checks that the list is complete)
- *   The run-time directory has the note `inspected` (run_dir.h). The data directory's files are used through
+ *   The run-time directory has the notes `inspected` and `committed` (run_dir.h). The data directory's files are used through
  *   `dir`, which acts as the server's user, who could have put symlinks there. A writer is a module,
  *   or a `command` of hotwarm-postgresql. NAME.new is NAME while it is being written.
  *
@@ -31,6 +31,7 @@
  *   restored           upkeep        where and since when a refused standby's replay stands; always
  *   conf               `run`         the configuration, then the command line; renewed by a start
  *   accepted           config        the last valid configuration (hotwarm-postgresql-config); always
+ *   delay, drill       mode          the seconds of a delay; it is part of a trial; until these end
  *   held               `serve`       it runs with higher limits than configured; until the next start
  *   outgrown           `outgrown`    for older agents: its primary has higher limits; until the next start
  *   unlogged           `hold`        saved tables, also in each database; until `release`, `reopen`

@@ -9,6 +9,7 @@
 #include "agents/database/pgsql/demote.h"
 #include "agents/database/pgsql/full_disk.h"
 #include "agents/database/pgsql/hba.h"
+#include "agents/database/pgsql/mode.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/position.h"
 #include "agents/database/pgsql/script.h"
@@ -54,7 +55,8 @@ static int record_term(struct pgsql_session *session, uint64_t term)
                      ocf_text(session->ocf, PGSQL_RESTORE),
                      PGSQL_SCRIPT_ARCHIVE_S) != OCF_SUCCESS)
         return 1;
-    return pgsql_start_mark_primary(&session->paths) != OCF_SUCCESS;
+    return pgsql_start_mark_primary(&session->paths,
+                                    session->site != SITE_TRIAL) != OCF_SUCCESS;
 }
 
 static int promote_in_place(struct pgsql_session *session)
@@ -84,6 +86,7 @@ static int promote_by_restart(struct pgsql_session *session,
     int rc;
 
     if (pgsql_session_shut_down(session) != OCF_SUCCESS ||
+        pgsql_mode_update(session) != OCF_SUCCESS ||
         pgsql_slots_start_as_primary(session, slots) != OCF_SUCCESS)
         return 1;
     rc = pgsql_session_await(session,
@@ -137,7 +140,8 @@ static int make_writable(struct pgsql_session *session, uint64_t term)
         return rc;
     pgsql_copy_drop(&session->paths);
     pgsql_paths_remove(&session->paths, PGSQL_FILE("unproven"));
-    restarts = pgsql_start_has_unlogged(&session->paths) ||
+    restarts = pgsql_mode_is_outdated(session) ||
+               pgsql_start_has_unlogged(&session->paths) ||
                pgsql_paths_has(&session->paths, PGSQL_FILE("held"));
     slots = pgsql_slots_prepare(session, restarts);
     if (!pgsql_conn_query(session->conn, "SELECT")) {

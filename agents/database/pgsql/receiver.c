@@ -12,6 +12,7 @@
 
 #include "agents/common/as_user.h"
 #include "agents/database/pgsql/libpq.h"
+#include "agents/database/pgsql/mode.h"
 #include "agents/database/pgsql/position.h"
 #include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/standby_settings.h"
@@ -277,6 +278,8 @@ enum pgsql_receiver_admission pgsql_receiver_admit(
 
 struct sample {
     bool streaming, paused;
+    bool
+        holds; /* it is delayed, and starts no WAL receiver before it has replayed its own WAL */
     uint64_t reloaded_ms; /* since the configuration was read */
     uint64_t replayed, unapplied, segment; /* bytes */
     char conninfo[PGSQL_SESSION_CONNINFO_BYTES];
@@ -289,6 +292,7 @@ static bool take_sample(struct pgsql_conn *conn, struct sample *now)
             "SELECT current_setting('primary_conninfo') AS conninfo, "
             "current_setting('primary_slot_name') AS slot, "
             "pg_size_bytes(current_setting('wal_segment_size')) AS segment, "
+            "current_setting('recovery_min_apply_delay') AS delay, "
             "pg_is_wal_replay_paused()::int AS paused, status, "
             "greatest(0, date_part('epoch', now() - "
             "last_msg_receipt_time))::bigint AS silent, "
@@ -313,6 +317,16 @@ static bool take_sample(struct pgsql_conn *conn, struct sample *now)
         .segment = pgsql_conn_number(conn, "segment")};
     snprintf(now->conninfo, sizeof now->conninfo, "%s",
              pgsql_conn_text(conn, "conninfo"));
+    if (strcmp(pgsql_conn_text(conn, "delay"), "0") != 0) {
+        const char *event = pgsql_conn_text(conn, "waits");
+
+        now->holds = !now->streaming && now->conninfo[0] != '\0' &&
+                     strcmp(event, "RecoveryWalStream") != 0 &&
+                     strcmp(event, "RecoveryRetrieveRetryInterval") != 0;
+        now->streaming |= now->holds;
+        if (strcmp(event, "RecoveryApplyDelay") == 0)
+            now->unapplied = 0;
+    }
     return true;
 }
 
@@ -362,7 +376,7 @@ static void diagnose(const struct pgsql_session *session,
     bool arrives = pgsql_site_is_standby(session) &&
                    strcmp(event, "RecoveryWalStream") == 0;
     /* The other site's lag is reported as such. */
-    uint64_t mb = pgsql_site_is_node(status->source)
+    uint64_t mb = pgsql_site_is_node(status->source) || status->delay_s > 0
                       ? 0
                       : pgsql_conn_number(row, "behind") >> 20;
 
@@ -386,6 +400,8 @@ static void diagnose(const struct pgsql_session *session,
         snprintf(status->trouble, size,
                  "not connected to %.80s yet: see the server's log",
                  status->source);
+    } else if (now->holds) {
+        pgsql_receiver_origin(session, status->source, status->trouble);
     } else if (pgsql_conn_number(row, "silent") >= SILENT_S) {
         snprintf(status->trouble, size,
                  "no message from %.80s for %" PRIu64 " seconds",
@@ -458,5 +474,7 @@ int pgsql_receiver_status(struct pgsql_session *session,
         snprintf(status->trouble, sizeof status->trouble,
                  "primary_conninfo was changed");
     }
+    status->stopped |=
+        session->site != SITE_NONE && pgsql_mode_is_outdated(session);
     return 0;
 }

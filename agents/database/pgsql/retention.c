@@ -17,6 +17,7 @@ enum {
     RESERVE_MB = 10 * 1024,
     SWITCHOVER_MB = 64, /* a shutdown must not remove what the standbys need */
     LAG_FACTOR = 8,
+    DELAY_FACTOR = 3,
     WAIT_MS = 5000
 };
 
@@ -137,7 +138,8 @@ static int64_t measure(const struct position *own,
 static int64_t need_of(const struct retention_member *member,
                        const struct limits *limits)
 {
-    const int64_t ample = LAG_FACTOR * (member->kept / MB);
+    const int64_t ample =
+        (member->delayed ? DELAY_FACTOR : LAG_FACTOR) * (member->kept / MB);
 
     if (member->presence == RETENTION_AWAY && member->kept < 0)
         return 0;

@@ -154,12 +154,14 @@ void pgsql_start_mark_standby(const struct pgsql_paths *paths, bool archives)
     PGSQL_SCRIPT(paths, "release", paths->data);
 }
 
-int pgsql_start_mark_primary(const struct pgsql_paths *paths)
+int pgsql_start_mark_primary(const struct pgsql_paths *paths, bool archives)
 {
-    if (pgsql_paths_has(paths, UNARCHIVED) &&
+    if (!archives)
+        pgsql_paths_remove(paths, PGSQL_FILE("inherit"));
+    if (archives && pgsql_paths_has(paths, UNARCHIVED) &&
         run_with_options(paths, "unarchive") != OCF_SUCCESS)
         return OCF_ERR_GENERIC;
-    if (ocf_given(paths->ocf, PGSQL_RESTORE) &&
+    if (archives && ocf_given(paths->ocf, PGSQL_RESTORE) &&
         smallfile_write(&paths->dir, PGSQL_FILE("inherit"), "") != 0)
         return pgsql_paths_write_failed(paths, PGSQL_FILE("inherit"));
     return set_role(paths, "primary\n")

@@ -34,7 +34,7 @@ bool pgsql_start_is_primary(const struct pgsql_paths *paths);
 bool pgsql_start_was_primary(const struct pgsql_paths *paths);
 
 /* Before a promotion: records that this node may write on the next timeline. */
-int pgsql_start_mark_primary(const struct pgsql_paths *paths);
+int pgsql_start_mark_primary(const struct pgsql_paths *paths, bool archives);
 
 /* On a primary: archives in the background what its predecessors have left unarchived. */
 void pgsql_start_complete_archive(const struct pgsql_paths *paths);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agents/database/pgsql/mode.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/position.h"
 #include "agents/database/pgsql/receiver.h"
@@ -182,6 +183,7 @@ int pgsql_status_read(struct pgsql_session *session,
     struct pgsql_conn *conn = session->conn;
     int rc;
 
+    status->delay_s = pgsql_mode_delay_s(&session->paths);
     if (session->unready)
         return read_unready(session, status);
     rc = pgsql_status_position(session, &status->position);

@@ -96,6 +96,22 @@ static bool is_catching_up(const struct pgsql_session *session, uint64_t lsn)
            0;
 }
 
+/* Replay waits only at a commit. Without an earlier one to wait at, the standby would take the lock of a
+ * DROP TABLE at once, and nobody could read that table. */
+static void commit_on_primary(const struct pgsql_session *session,
+                              const char *source)
+{
+    enum { COMMIT_MS = 2000 };
+    char why[PGSQL_CONN_WHY_BYTES];
+    struct pgsql_libpq *conn = pgsql_session_connect_to(
+        session, pgsql_site_is_standby(session) ? SITE_NODE : source, "false",
+        budget_within_ms(session->database, BUDGET_WAIT, COMMIT_MS), why);
+
+    if (conn != NULL)
+        pgsql_libpq_value(conn, "SELECT pg_catalog.txid_current()");
+    pgsql_libpq_close(conn);
+}
+
 static void tend_after(struct pgsql_session *session,
                        struct driver_status *status)
 {
@@ -107,6 +123,12 @@ static void tend_after(struct pgsql_session *session,
     } else if (status->source[0] != '\0' && status->trouble[0] == '\0') {
         resume_restoring(session);
         pgsql_slots_follow(session, status->source);
+        /* After each reload, and 60 times in each delay. */
+        if (status->delay_s > 0 &&
+            run_dir_note(session->ocf, "committed", "%" PRIu64,
+                         session->loaded +
+                             ocf_now_ms() / 1000 * 60 / status->delay_s))
+            commit_on_primary(session, status->source);
         if (pgsql_slot_frozen_review(session))
             status->stopped = true;
     } else if (status->source[0] != '\0') {

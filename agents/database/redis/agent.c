@@ -100,6 +100,10 @@ static pid_t find_unmanaged(const struct ocf *ocf)
 
 static const char *clash(const struct ocf *ocf, size_t *param)
 {
+    *param = DATABASE_DELAYED;
+    if (ocf_given(ocf, DATABASE_DELAYED) &&
+        strcmp(ocf_action_name(ocf), "validate-all") == 0)
+        return "Redis cannot delay a standby";
     *param = link_is_set(ocf) ? DATABASE_SITE_NODES : DATABASE_SITE_STANDBY;
     return link_is_set(ocf) || ocf_number(ocf, DATABASE_SITE_STANDBY) != 0
                ? "Redis cannot have a second site; only PostgreSQL, MariaDB "

@@ -15,6 +15,8 @@
 static bool has_diverged(const struct record *record, uint64_t term,
                          const struct position *position)
 {
+    if (site_has_trial_writes(record, term, position))
+        return true;
     return !site_is_standby(record) && term < record->term &&
            !position_has(&record->base, position);
 }
@@ -106,6 +108,7 @@ void decision_report(struct record *record, const char *self,
     node->unsaved = data->unsaved;
     node->empty = data->empty;
     node->final = true;
+    node->delay_s = 0;
     node->term = record->term;
     node->position = data->position;
     if (data->copied)

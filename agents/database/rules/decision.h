@@ -68,6 +68,8 @@ struct decision_policy {
     bool sends_backlog;   /* as in driver.h */
     /* Lists of nodes (node_list.h). leaving: Pacemaker is about to stop these standbys. */
     const char *nofailover, *nosync, *leaving;
+    const char *delayed; /* the first two have these nodes too */
+    bool keeps_delay;    /* that parameter has a mistake, so no delay ends */
     /* Those of `expected` that the record lacks, for people; "": not known. */
     char unreported[DECISION_WHY_BYTES / 2];
     /* For each of the record's nodes. silent: it cannot be a source. forgot: it can, but

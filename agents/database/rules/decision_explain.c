@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/database/rules/node_list.h"
+
 __attribute__((format(printf, 2, 3))) static void because(
     struct decision *decision, const char *format, ...)
 {
@@ -53,10 +55,10 @@ void decision_explain_nofailover(const char *node,
                                  const struct decision_policy *policy,
                                  char why[DECISION_WHY_BYTES])
 {
-    snprintf(
-        why, DECISION_WHY_BYTES,
-        "%s is never promoted. To allow it: pcs resource update %s nofailover=",
-        node, policy->resource);
+    snprintf(why, DECISION_WHY_BYTES,
+             "%s is never promoted. To allow it: pcs resource update %s %s=",
+             node, policy->resource,
+             node_list_has(policy->delayed, node) ? "delayed" : "nofailover");
 }
 
 void decision_explain_unreported(const char *node, struct decision *decision)

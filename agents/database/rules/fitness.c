@@ -18,6 +18,13 @@ static bool may_be_promoted(const struct fitness_view *view, size_t i)
     return !node_list_has(view->policy->nofailover, view->record.nodes[i].name);
 }
 
+static bool is_delayed(const struct fitness_view *view)
+{
+    const struct record_node *own = record_get(&view->record, view->self);
+
+    return own != NULL && own->delay_s > 0;
+}
+
 static const struct health *previous(const struct fitness_view *view)
 {
     static const struct health none = {.state = HEALTH_UNKNOWN};
@@ -161,6 +168,8 @@ static enum health_fitness fitness_of(const struct fitness_view *view,
     const struct record_node *own = record_get(&view->record, view->self);
     const struct health *before = previous(view);
 
+    if (is_delayed(view))
+        return HEALTH_UNFIT;
     if (health->state == HEALTH_STREAMING)
         return HEALTH_READY;
     if (own == NULL || own->diverged || own->empty ||
@@ -309,6 +318,8 @@ static bool withholds(const struct fitness_view *view, struct health *health)
 
     if (node_list_has(view->policy->nofailover, view->self))
         return true;
+    if (is_delayed(view))
+        return true;
     if (!health->promoted && does_another_serve(view))
         return outranked;
     if (health->promoted || before->gave_way || delays_failover(view))
@@ -355,12 +366,14 @@ static uint64_t find_missing_redundancy(const struct fitness_view *view,
              wanted = site_is_standby(record) ? 0 : view->policy->acks;
     const char *lack = "";
     size_t worst = RECORD_NODES;
-    bool broken, lasting = false;
+    bool broken, lasting = false, delayed = false;
 
     for (size_t i = 0; i < record->count; i++) {
         if (is_self(view, i))
             continue;
-        if (replicates(view, i)) {
+        if (replicates(view, i) && record->nodes[i].delay_s > 0) {
+            delayed = true;
+        } else if (replicates(view, i)) {
             standbys++;
             awaited +=
                 !node_list_has(view->policy->nosync, record->nodes[i].name);
@@ -377,7 +390,8 @@ static uint64_t find_missing_redundancy(const struct fitness_view *view,
     if (view->policy->strict && awaited < wanted)
         lack = "writes wait for standbys (sync_strict)";
     else if (view->policy->expected > 1 && standbys == 0)
-        lack = "no standby replicates";
+        lack = delayed ? "no standby replicates without a delay"
+                       : "no standby replicates";
     else if (view->policy->expected > 1 && record->acks < wanted)
         lack = record->acks == 0 ? "writes wait for no standby"
                                  : "writes wait for too few standbys";

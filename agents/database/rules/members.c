@@ -95,6 +95,8 @@ unsigned members_wanted(const struct record *record,
                 (record->nodes[i].unconfirmed || record->nodes[i].truncated ||
                  record->nodes[i].diverged ||
                  (gone[i] && !record_is_final(record, &record->nodes[i])));
+        lost += record->nodes[i].member && record->nodes[i].final &&
+                node_list_has(policy->delayed, record->nodes[i].name);
     }
     if (following > policy->acks)
         following = policy->acks;
@@ -112,6 +114,16 @@ void members_change(struct record *record, unsigned acks,
     record->confirm = *position;
     for (size_t i = 0; i < record->count; i++)
         record->nodes[i].next = is_following(record, i, gone);
+}
+
+bool members_delay(const struct record *record, const char *self,
+                   unsigned delay_s, struct record *joined)
+{
+    struct record_node *own = record_find(joined, self);
+
+    own->member = own->unconfirmed = false;
+    own->delay_s = delay_s;
+    return record->acks == 0 || !record_get(record, self)->member;
 }
 
 bool members_confirm(struct record *record, const char *self,

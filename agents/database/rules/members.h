@@ -55,6 +55,11 @@ void members_change(struct record *record, unsigned acks,
 bool members_settle(struct record *record);
 void members_cancel(struct record *record);
 
+/* Changes *joined, the result of decision_join for `record`, so that `self` follows with a delay. False: it may
+ * hold a write's only copy outside the primary, until a change of the members has left it out. */
+bool members_delay(const struct record *record, const char *self,
+                   unsigned delay_s, struct record *joined);
+
 /* Called by a standby. */
 bool members_confirm(struct record *record, const char *self,
                      const struct position *position);

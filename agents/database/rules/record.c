@@ -10,8 +10,8 @@
 #include "lib/result.h"
 
 static const char *const roles[SITE_ROLES] = {
-    "none",    "active", "closing", "offered", "recalling",
-    "standby", "taking", "unsure",  "deposed"};
+    "none",   "active", "closing", "offered", "recalling", "standby",
+    "taking", "unsure", "deposed", "trying",  "trial"};
 
 static const struct {
     const char *word;
@@ -80,7 +80,7 @@ bool record_is_left_behind(const struct record *record,
                            const struct record_node *node)
 {
     return node != NULL && !node->final && node->term < record->term &&
-           node->copies == 0;
+           node->copies == 0 && node->delay_s == 0;
 }
 
 static bool has_open_primary(const struct record *record)
@@ -239,6 +239,9 @@ static bool parse_line(struct record *record, char *line)
         return parse_number(line, &record->site.pair);
     if (strcmp(key, "site") == 0)
         return parse_site(&record->site, line);
+    if (strcmp(key, "trial") == 0)
+        return parse_number(strsep(&line, " "), &record->site.discarded) &&
+               line != NULL && position_parse(line, &record->site.fork);
     if (strcmp(key, "base") == 0)
         return position_parse(line, &record->base);
     if (strcmp(key, "primary") == 0)
@@ -265,6 +268,18 @@ static bool parse_line(struct record *record, char *line)
            position_parse(line, &record->confirm);
 }
 
+/* The appendix may be older than the node's own line (compat.h). */
+static bool parse_delay(struct record *record, char *text)
+{
+    struct record_node *node = record_find(record, strsep(&text, " "));
+    uint64_t seconds;
+
+    if (node == NULL || !parse_number(text, &seconds) || seconds > UINT32_MAX)
+        return false;
+    node->delay_s = node->member || node->final ? 0 : (unsigned)seconds;
+    return true;
+}
+
 static bool parse_appendix(struct record *record, char *line)
 {
     const char *key = strsep(&line, " ");
@@ -272,6 +287,8 @@ static bool parse_appendix(struct record *record, char *line)
     bool unsaved = strcmp(key, "unsaved") == 0;
     struct record_node *node;
 
+    if (strcmp(key, "delayed") == 0)
+        return line != NULL && parse_delay(record, line);
     if (strcmp(key, "leased") == 0)
         return parse_number(line, &record->leased);
     if (strcmp(key, "unlogged") == 0) {
@@ -337,7 +354,8 @@ int record_parse(const char *text, struct record *record)
             rc = RESULT_MALFORMED;
     }
     free(copy);
-    if (rc == 0 && (format == 2) != (read.site.role != SITE_NONE))
+    if (rc == 0 &&
+        (format >= RECORD_FORMAT_SITE) != (read.site.role != SITE_NONE))
         rc = RESULT_MALFORMED;
     if (rc == 0)
         *record = read;
@@ -393,8 +411,9 @@ static void print_appendix(const struct record *record, struct buf *text)
         bool unbroken =
             node->unbroken > node->term || record_is_in_doubt(record, node);
 
-        if (text->len == from && (node->foreign || node->unverified ||
-                                  node->unsaved || received || unbroken))
+        if (text->len == from &&
+            (node->foreign || node->unverified || node->unsaved ||
+             node->delay_s > 0 || received || unbroken))
             buf_printf(text, "\n");
         if (received) {
             position_print(&node->received, position);
@@ -403,6 +422,8 @@ static void print_appendix(const struct record *record, struct buf *text)
         if (unbroken)
             buf_printf(text, "unbroken %s %" PRIu64 "\n", node->name,
                        node->unbroken);
+        if (node->delay_s > 0)
+            buf_printf(text, "delayed %s %u\n", node->name, node->delay_s);
         if (node->foreign)
             buf_printf(text, "foreign %s %d\n", node->name, node->contests);
         if (node->unsaved)
@@ -410,6 +431,22 @@ static void print_appendix(const struct record *record, struct buf *text)
         if (node->unverified)
             buf_printf(text, "unverified %s\n", node->name);
     }
+}
+
+static int format_of(const struct record *record)
+{
+    const struct record_site *site = &record->site;
+    bool trial = site->role == SITE_TRYING || site->role == SITE_TRIAL;
+
+    for (size_t i = 0; site->discarded > 0 && i < record->count; i++) {
+        const struct record_node *node = &record->nodes[i];
+
+        trial |= node->term <= site->discarded ||
+                 (node->copies > 0 && node->copies <= site->discarded);
+    }
+    if (site->role == SITE_NONE)
+        return 1;
+    return trial ? RECORD_FORMAT_TRIAL : RECORD_FORMAT_SITE;
 }
 
 void record_print(const struct record *record, char text[RECORD_TEXT_BYTES])
@@ -422,8 +459,8 @@ void record_print(const struct record *record, char text[RECORD_TEXT_BYTES])
     buf_printf(&all,
                "format %d\nterm %" PRIu64 "\nprimary %s\nacks %u\nbase %s\n"
                "complete %d\nending %d\n",
-               site->role == SITE_NONE ? 1 : 2, record->term, record->primary,
-               record->acks, position, record->complete, record->ending);
+               format_of(record), record->term, record->primary, record->acks,
+               position, record->complete, record->ending);
     if (site->role != SITE_NONE) {
         position_print(&site->until, position);
         buf_printf(&all,
@@ -431,6 +468,10 @@ void record_print(const struct record *record, char text[RECORD_TEXT_BYTES])
                    " %s\n",
                    roles[site->role], site->side, site->epoch, site->move,
                    site->skipped, position);
+    }
+    if (format_of(record) == RECORD_FORMAT_TRIAL) {
+        position_print(&site->fork, position);
+        buf_printf(&all, "trial %" PRIu64 " %s\n", site->discarded, position);
     }
     if (site->pair > 0)
         buf_printf(&all, "pair %" PRIu64 "\n", site->pair);

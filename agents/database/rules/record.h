@@ -24,6 +24,8 @@
  *      foreign node3 1             1: it contests the database
  *      unverified node1
  *      unsaved node2
+ *      delayed node3 3600          node3 follows with a delay of so many seconds. It is no member,
+ *                                  acknowledges nothing, and reports only when its delay ends
  *      leased 4                    the primary of that term serves only under the lease
  *      ahead 5 node2               node2 takes over for that term, ahead of Pacemaker;
  *                                  without `leased`, the primary has named it
@@ -40,6 +42,10 @@
  *
  *      site taking 1 2 6 3 4:1102    role, side, epoch, move, skipped, until
  *      pair 1798246800000
+ *
+ *   It has format 3 during a trial, and for as long as a node may have unreported writes of one:
+ *
+ *      trial 9 4:1102                the last term of a discarded trial, or 0; where the last trial began
  *
  *   `received` is written only while the term is ending, when no standby begins to follow. So it
  *   is gone before that node acknowledges again. Any write by an older agent drops it too.
@@ -77,7 +83,9 @@
 #include "agents/database/rules/position.h"
 
 enum {
-    RECORD_FORMAT = 2, /* the newest that this build reads */
+    RECORD_FORMAT_SITE = 2,
+    RECORD_FORMAT_TRIAL = 3,
+    RECORD_FORMAT = 3, /* the newest that this build reads */
     RECORD_NODES = 16,
     RECORD_NAME_BYTES = 128,
     RECORD_TICKET_BYTES = 64,
@@ -94,6 +102,7 @@ struct record_node {
     bool member, next, final, truncated, unconfirmed, empty, diverged;
     bool foreign, unverified, unsaved, contests;
     struct position position;
+    unsigned delay_s;
     struct position had;      /* none: it has lost nothing */
     struct position received; /* none: it has reported no backlog */
     uint64_t copies;          /* the term in which its copy began; 0: none */
@@ -111,6 +120,8 @@ enum site_role {
     SITE_TAKING, /* a standby site that opens when it has `until` */
     SITE_UNSURE, /* it was active, then down, and has not asked the other yet */
     SITE_DEPOSED, /* the other site was promoted without an offer */
+    SITE_TRYING,  /* a standby site that is about to open for a trial */
+    SITE_TRIAL,   /* it takes writes that will be discarded */
     SITE_ROLES
 };
 
@@ -122,6 +133,8 @@ struct record_site {
     uint64_t move;  /* the last offer that it has made, taken or given up */
     uint64_t skipped; /* see site_term_name */
     struct position until;
+    uint64_t discarded; /* these two are the line `trial` */
+    struct position fork;
 };
 
 /* All zeros: no node was ever promoted. */

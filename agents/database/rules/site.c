@@ -11,7 +11,19 @@ enum { UNHEARD_TERMS = 16 };
 bool site_is_standby(const struct record *record)
 {
     return record->site.role == SITE_STANDBY ||
-           record->site.role == SITE_TAKING;
+           record->site.role == SITE_TAKING || record->site.role == SITE_TRYING;
+}
+
+bool site_is_trial(enum site_role role)
+{
+    return role == SITE_TRYING || role == SITE_TRIAL;
+}
+
+bool site_has_trial_writes(const struct record *record, uint64_t term,
+                           const struct position *position)
+{
+    return term > 0 && term <= record->site.discarded &&
+           !position_has(&record->site.fork, position);
 }
 
 bool site_is_forced(const struct record *record)
@@ -24,7 +36,8 @@ bool site_is_forced(const struct record *record)
 
 bool site_may_open(const struct record *record)
 {
-    return record->site.role == SITE_NONE || record->site.role == SITE_ACTIVE;
+    return record->site.role == SITE_NONE || record->site.role == SITE_ACTIVE ||
+           record->site.role == SITE_TRIAL;
 }
 
 uint64_t site_term_name(const struct record *record)
@@ -189,6 +202,15 @@ static void set_role(struct record *record, enum site_role role)
         record->nodes[i].next = false;
 }
 
+/* The term in between has no writes, and makes every node report. */
+static void discard(struct record *record)
+{
+    record->site.discarded = record->term++;
+    record->base = record->site.fork;
+    record->ending = true;
+    record->unlogged = false;
+}
+
 enum site_answer site_order(struct record *record, enum site_order order,
                             const struct position *until, uint64_t now_ms)
 {
@@ -204,11 +226,19 @@ enum site_answer site_order(struct record *record, enum site_order order,
         [SITE_ORDER_PROMOTE] = {[SITE_ACTIVE] = SITE_ACTIVE,
                                 [SITE_STANDBY] = SITE_TAKING,
                                 [SITE_TAKING] = SITE_TAKING,
+                                [SITE_TRYING] = SITE_TAKING,
+                                [SITE_TRIAL] = SITE_TAKING,
                                 [SITE_OFFERED] = SITE_ACTIVE,
                                 [SITE_RECALLING] = SITE_ACTIVE,
                                 [SITE_DEPOSED] = SITE_ACTIVE},
         [SITE_ORDER_OPEN] =
             {[SITE_ACTIVE] = SITE_ACTIVE, [SITE_UNSURE] = SITE_ACTIVE},
+        [SITE_ORDER_TRIAL] = {[SITE_STANDBY] = SITE_TRYING,
+                              [SITE_TRYING] = SITE_TRYING,
+                              [SITE_TRIAL] = SITE_TRIAL},
+        [SITE_ORDER_DISCARD] = {[SITE_STANDBY] = SITE_STANDBY,
+                                [SITE_TRYING] = SITE_STANDBY,
+                                [SITE_TRIAL] = SITE_STANDBY},
         [SITE_ORDER_FOLLOW] = {
             [SITE_DEPOSED] = SITE_STANDBY, [SITE_STANDBY] = SITE_STANDBY}};
     struct record_site *site = &record->site;
@@ -218,6 +248,10 @@ enum site_answer site_order(struct record *record, enum site_order order,
         return SITE_REFUSED;
     if (role == site->role && role != SITE_TAKING)
         return SITE_ALREADY;
+    if (site->role == SITE_TRIAL && order == SITE_ORDER_DISCARD)
+        discard(record);
+    if (site->role == SITE_TRIAL)
+        set_role(record, SITE_STANDBY);
     set_role(record, role);
     if (order != SITE_ORDER_PROMOTE)
         return SITE_DONE;
@@ -291,6 +325,17 @@ static void meet(struct record *record, const struct site_report *other,
         set_role(record, SITE_ACTIVE);
 }
 
+/* It gives up every offer. */
+static void hear_in_trial(struct record_site *site,
+                          const struct site_report *other)
+{
+    if (other->epoch < site->epoch ||
+        (other->epoch == site->epoch && other->move < site->move))
+        return;
+    site->epoch = other->epoch;
+    site->move = other->move;
+}
+
 static void hear(struct record *record, const struct site_report *other,
                  bool fresh)
 {
@@ -305,6 +350,10 @@ static void hear(struct record *record, const struct site_report *other,
         site->pair = other->pair;
     if (other->pair != site->pair)
         return;
+    if (site_is_trial(site->role)) {
+        hear_in_trial(site, other);
+        return;
+    }
     if (other->epoch > site->epoch) {
         if (site->epoch == 0)
             site->side = 1 - other->side;
@@ -363,7 +412,8 @@ void site_decline(struct record *record)
 bool site_has_more(const struct record *record, const struct record_node *node,
                    const struct record_node *own)
 {
-    if (node == NULL || node->empty || node->diverged)
+    if (node == NULL || node->empty || node->diverged ||
+        node->term <= record->site.discarded)
         return false;
     if (own == NULL || own->empty || own->diverged)
         return true;
@@ -416,6 +466,11 @@ bool site_take(struct record *record, const struct position *position,
         node->term += node->member;
     }
     begin_term(record, record_find(record, record->primary), position);
+    if (record->site.role == SITE_TRYING) {
+        set_role(record, SITE_TRIAL);
+        record->site.fork = *position;
+        return true;
+    }
     set_role(record, SITE_ACTIVE);
     record->site.move++;
     return true;

@@ -18,17 +18,22 @@
  *   A site acts only on reports of its `pair`. A new standby site takes the place of the former one,
  *   which gets it back by a promotion.
  *
+ *      a trial     STANDBY -> TRYING -> TRIAL -> STANDBY
+ *
+ *   A trial has the rules of an active site, but keeps its epoch. The other site hears of a standby site that does
+ *   not follow, and gives up each offer. When the trial is discarded, every node with one of its writes has diverged.
+ *
  *   A new record that finds data may have replaced that of a standby site. So it begins as UNSURE.
  *
  *   At a standby site, the record's primary is the relay: it is read-only, and follows SITE_NODE. A
  *   member is a node whose data the relay continues. In all other roles the rules of decision.h
- *   hold, but only an ACTIVE site makes its primary writable.
+ *   hold, but only an ACTIVE site or a trial makes its primary writable.
  *
  * STATES
  *   enum site_role in record.h; docs/states.md has the transitions.
  *
  * INVARIANTS (tests/database/sites.c)
- *   In one epoch, at most one site takes writes, and it has every write acknowledged in that epoch.
+ *   In one epoch, at most one site takes writes outside a trial, and it has every write acknowledged in that epoch.
  *   The two sites never use the same name for a term, or the same epoch for a promotion.
  *
  * NOT HERE
@@ -88,13 +93,20 @@ void site_report_print(const struct site_report *report,
 void site_report_update(struct site_report *report,
                         const struct record *record);
 
-/* STANDBY or TAKING. */
+/* STANDBY, TAKING or TRYING. */
 bool site_is_standby(const struct record *record);
 
 /* TAKING, and without an offer. */
 bool site_is_forced(const struct record *record);
 
-/* NONE or ACTIVE. */
+/* TRYING or TRIAL. */
+bool site_is_trial(enum site_role role);
+
+/* Whether data from that term, or an earlier one, have writes of a discarded trial. */
+bool site_has_trial_writes(const struct record *record, uint64_t term,
+                           const struct position *position);
+
+/* NONE, ACTIVE or TRIAL. */
 bool site_may_open(const struct record *record);
 
 /* The number under which this term's primary writes. Without a second site, it is the term. */
@@ -111,7 +123,9 @@ enum site_order {
     SITE_ORDER_CANCEL,
     SITE_ORDER_PROMOTE,
     SITE_ORDER_OPEN,
-    SITE_ORDER_FOLLOW
+    SITE_ORDER_FOLLOW,
+    SITE_ORDER_TRIAL,
+    SITE_ORDER_DISCARD
 };
 
 enum site_answer {
@@ -150,7 +164,7 @@ bool site_has_more(const struct record *record, const struct record_node *node,
 /* Begins a term with the relay `self`, which has reported its position. */
 void site_begin_relay(struct record *record, const char *self);
 
-/* Of a TAKING site, whose relay is isolated at `position`: begins the term in which it is the primary.
+/* Of a TAKING or TRYING site, whose relay is isolated at `position`: begins the term in which it is the primary.
  * Members stay, unless they are `gone`. False: it lacks writes, and *record is as before. */
 bool site_take(struct record *record, const struct position *position,
                const bool gone[RECORD_NODES]);

@@ -105,7 +105,7 @@ static void refused(void **state)
         assert_int_equal(record_parse(bad[i], &record), RESULT_MALFORMED);
         assert_memory_equal(&record, &before, sizeof record);
     }
-    assert_int_equal(record_parse("format 3\nelse 7\n", &record),
+    assert_int_equal(record_parse("format 4\nelse 7\n", &record),
                      RESULT_VERSION);
 }
 
@@ -155,6 +155,26 @@ static void appendix(void **state)
     assert_string_equal(text, head);
     snprintf(given, sizeof given, "%s\nforeign nobody 1\n", head);
     assert_int_equal(record_parse(given, &record), RESULT_MALFORMED);
+}
+
+static void a_trial_and_a_delay_are_stored(void **state)
+{
+    static const char given[] =
+        "format 3\nterm 5\nprimary a\nacks 0\nbase 2:7\ncomplete 0\nending 1\n"
+        "site standby 1 2 0 0 -\ntrial 4 2:7\npair 9\nnode a 5 closed,apart "
+        "9:8,2:7\nnode b 4 - 2:5\n\ndelayed b 3600\n";
+    static char text[RECORD_TEXT_BYTES];
+    struct record record;
+
+    (void)state;
+    assert_int_equal(record_parse(given, &record), 0);
+    assert_int_equal(record.site.discarded, 4);
+    assert_int_equal(record.nodes[1].delay_s, 3600);
+    record_print(&record, text);
+    assert_string_equal(text, given);
+    record.nodes[1].term++;
+    record_print(&record, text);
+    assert_memory_equal(text, "format 2", 8);
 }
 
 /* The old primary's report must not look like a handover. */
@@ -221,6 +241,7 @@ static void a_backlog_counts_while_the_term_is_ending(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_trial_and_a_delay_are_stored),
         cmocka_unit_test(read_back),
         cmocka_unit_test(format_2),
         cmocka_unit_test(refused),

@@ -88,6 +88,10 @@ static void promote_or_join(const char *self)
         decision_promote(&record, self, &policy, &decision);
     else
         decision_join(&record, self, &position, POSITION_BEHIND, &decision);
+    if (decision.verdict == VERDICT_GO && event == STATE_ON_JOIN &&
+        record_is_final(&record, record_get(&record, self)) && pick(4) == 0 &&
+        !members_delay(&record, self, 60, &decision.next))
+        return;
     if (decision.verdict == VERDICT_GO)
         step(&decision.next, event, self);
 }
