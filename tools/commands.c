@@ -21,6 +21,7 @@
     F(site)                                                                    \
     F(config)                                                                  \
     F(restart)                                                                 \
+    F(upgrade)                                                                 \
     F(adopt)                                                                   \
     F(reinit)                                                                  \
     F(leave)                                                                   \

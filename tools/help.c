@@ -5,7 +5,7 @@
 
 #include "lib/version.h"
 
-enum { ROWS_MAX = 128 };
+enum { ROWS_MAX = 256 };
 
 const struct usage_option help_options[HELP_OPTIONS] = {
     [HELP_OUTPUT_AS] =

@@ -48,6 +48,7 @@ libadmin_a_SOURCES = \
 	tools/commands/snapshot.c tools/commands/snapshot.h \
 	tools/commands/status.c \
 	tools/commands/switchover.c \
+	tools/commands/upgrade.c \
 	tools/commands/verify.c \
 	tools/commands/verify_database.c tools/commands/verify_database.h \
 	tools/config/config.c \
@@ -179,6 +180,7 @@ dist_api_DATA = \
 	schemas/api/setup.rng \
 	schemas/api/site.rng \
 	schemas/api/switchover.rng \
+	schemas/api/upgrade.rng \
 	schemas/api/verify.rng \
 	schemas/api/result.rng
 

@@ -24,7 +24,8 @@ const char *paths_run_dir(void)
 
 const char *paths_state_dir(void)
 {
-    return from("TEST_STATE_DIR");
+    return getenv("TEST_STATE_DIR") != NULL ? from("TEST_STATE_DIR")
+                                            : paths_run_dir();
 }
 
 const char *paths_supervise(void)

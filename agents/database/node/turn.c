@@ -11,6 +11,12 @@
 enum { PAUSE_MS = 2 };
 
 #define LOCK "flow.lock"
+#define REQUIRED "turns"
+
+void turn_require(const struct ocf *ocf)
+{
+    smallfile_write(run_dir_of(ocf), REQUIRED, "");
+}
 
 bool turn_take(const struct ocf *ocf, enum turn_rank rank, uint64_t until_ms)
 {
@@ -33,7 +39,8 @@ bool turn_await(const struct ocf *ocf, enum turn_rank rank)
     uint64_t grace_ms = (budget_action_ms(ocf, BUDGET_STOP) - quick_ms) / 2;
 
     if ((!process_is_saved(ocf, PROCESS_LEASE) &&
-         !process_is_saved(ocf, PROCESS_SITE)) ||
+         !process_is_saved(ocf, PROCESS_SITE) &&
+         !smallfile_exists(run_dir_of(ocf), REQUIRED)) ||
         run_dir_lock(ocf, LOCK, quick_ms))
         return true;
     if (rank == TURN_ROUTINE)

@@ -18,6 +18,9 @@ enum turn_rank {
     TURN_CHANGE /* any other action, or a monitor whose server has failed: it ends any */
 };
 
+/* From now until the next boot, actions take turns with any kind of failover. */
+void turn_require(const struct ocf *ocf);
+
 /* False: the holder still has it at `until_ms`. */
 bool turn_take(const struct ocf *ocf, enum turn_rank rank, uint64_t until_ms);
 

@@ -27,6 +27,7 @@
 #include "agents/database/pgsql/slots.h"
 #include "agents/database/pgsql/start.h"
 #include "agents/database/pgsql/status.h"
+#include "agents/database/pgsql/upgrade.h"
 #include "agents/database/support/last_error.h"
 #include "agents/database/support/unit.h"
 #include "agents/database/support/unmanaged.h"
@@ -140,7 +141,7 @@ static int begin(void *context, bool replaced)
                         "sync_standbys=\"%" PRId64 "\": must be 1 to %" PRId64
                         " with %" PRId64 " nodes",
                         standbys, nodes - 1, nodes);
-    if (!pgsql_session_find_paths(session) ||
+    if (!pgsql_upgrade_before_start(session) ||
         pgsql_installation_check(&session->paths) != OCF_SUCCESS)
         return OCF_ERR_INSTALLED;
     code = pgsql_session_check_options(session);
@@ -217,6 +218,7 @@ static void name_unit(const struct ocf *ocf, struct unit *unit)
 
 static const struct order_step *const orders[] = {
     pgsql_reconfigure_steps,
+    pgsql_upgrade_steps,
     NULL,
 };
 

@@ -12,9 +12,9 @@
 #include "agents/database/pgsql/shutdown.h"
 #include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/sync.h"
-#include "agents/database/pgsql/upkeep.h"
+#include "agents/database/pgsql/upgrade.h"
 
-const struct driver pgsql_driver = {.monitor = pgsql_upkeep_and_report,
+const struct driver pgsql_driver = {.monitor = pgsql_upgrade_monitor,
                                     .inspect = pgsql_inspect,
                                     .describe = pgsql_describe,
                                     .retain = pgsql_retention_tend,
@@ -37,7 +37,7 @@ const struct driver pgsql_driver = {.monitor = pgsql_upkeep_and_report,
                                     .suspend = pgsql_demote_suspend,
                                     .follow_successor = pgsql_follow_successor,
                                     .fetch = pgsql_follow_fetch,
-                                    .rebuild = pgsql_rebuild,
+                                    .rebuild = pgsql_upgrade_rebuild,
                                     .take_over = pgsql_promote_take_over,
                                     .allow_rewind = pgsql_rebuild_allow_rewind,
                                     .forget_copy = pgsql_rebuild_forget_copy,

@@ -5,6 +5,7 @@ dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-copy
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-rewind
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-swap
+dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-upgrade
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-archive
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-trial
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-config
@@ -58,5 +59,7 @@ driver_sources += \
 	agents/database/pgsql/status.c agents/database/pgsql/status.h \
 	agents/database/pgsql/sync.c agents/database/pgsql/sync.h \
 	agents/database/pgsql/unready.c agents/database/pgsql/unready.h \
+	agents/database/pgsql/upgrade.c agents/database/pgsql/upgrade.h \
 	agents/database/pgsql/upkeep.c agents/database/pgsql/upkeep.h \
+	agents/database/pgsql/versions.c agents/database/pgsql/versions.h \
 	agents/database/pgsql/wal.c agents/database/pgsql/wal.h

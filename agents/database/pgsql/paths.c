@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "agents/database/pgsql/param.h"
+#include "agents/database/pgsql/versions.h"
 #include "lib/result.h"
 
 /* Finds the match with the highest version number at the `*`. */
@@ -82,7 +83,7 @@ static bool find_default(struct pgsql_paths *paths)
 bool pgsql_paths_find_data(const struct ocf *ocf, struct pgsql_paths *paths)
 {
     const struct passwd *user = getpwnam(ocf_text(ocf, PGSQL_PGDBA));
-    const char *given = ocf_text(ocf, PGSQL_PGDATA);
+    const char *given = pgsql_versions_param(ocf, PGSQL_PGDATA);
 
     *paths =
         (struct pgsql_paths){.ocf = ocf,
@@ -113,7 +114,7 @@ static bool try_version(struct pgsql_paths *paths, const char *version)
  * or else the newest one. */
 bool pgsql_paths_find_programs(struct pgsql_paths *paths)
 {
-    const char *given = ocf_text(paths->ocf, PGSQL_PGCTL);
+    const char *given = pgsql_versions_param(paths->ocf, PGSQL_PGCTL);
     const char *slash = strrchr(given, '/');
     const char *number = strpbrk(paths->data, "123456789");
     char version[16];
@@ -165,7 +166,7 @@ bool pgsql_paths_has_accepted(const struct pgsql_paths *paths)
 static void find_config(const struct ocf *ocf, struct pgsql_paths *paths)
 {
     static const char debian[] = "/var/lib/postgresql/";
-    const char *given = ocf_text(ocf, PGSQL_CONFIG);
+    const char *given = pgsql_versions_param(ocf, PGSQL_CONFIG);
 
     if (*given != '\0') {
         snprintf(paths->config, sizeof paths->config, "%s", given);

@@ -43,6 +43,11 @@
  *   direct             `copy`        copy_command has failed; until the next job
  *   fresh              `swap`        a copy has replaced the data; until that is recorded
  *   done, old, new     `swap`        a finished job; tablespaces in their locations; until its end
+ *   linked             `upgrade`     pg_upgrade's target, or "spent" once that may start; until `reclaim`
+ *   linked.files       `reclaim`     those spent data; during that command
+ *   bench              `upgrade`     in the new version: the rehearsal, and pg_upgrade's settings; until it has run
+ *   unused             `upgrade`     in the new version: it may be deleted unasked; until it is adopted
+ *   upgrade.log        `upgrade`     the output of its last program; until a check succeeds
  *   kept-DATE          `swap`        replaced data or their WAL; see copy.h
  *   inherit            start         the archive may lack earlier WAL; until `archive` has finished
  *   unarchived         `hold`        in pg_wal: WAL for the archive; until `archive` has finished

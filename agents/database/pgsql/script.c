@@ -10,8 +10,8 @@
 /* program_run takes one line of less than 4 kB. */
 enum { ERRORS_BYTES = 4096, LINE_BYTES = 3072, ASK_MS = 30000 };
 
-static void add_quoted(struct buf *command, const char *before,
-                       const char *text)
+void pgsql_script_quote(struct buf *command, const char *before,
+                        const char *text)
 {
     buf_printf(command, "%s'", before);
     for (; *text != '\0'; text++) {
@@ -51,7 +51,7 @@ static int run(const struct pgsql_paths *paths, const char *command)
         return program_run(paths->ocf, command);
     if (smallfile_write(&paths->dir, PGSQL_FILE("command"), command) != 0)
         return pgsql_paths_write_failed(paths, PGSQL_FILE("command"));
-    add_quoted(&line, ". ", paths->data);
+    pgsql_script_quote(&line, ". ", paths->data);
     buf_printf(&line, "/%s", PGSQL_FILE("command"));
     code = program_run(paths->ocf, buf_text(&line));
     buf_free(&line);
@@ -67,10 +67,10 @@ int pgsql_script_run(const struct pgsql_paths *paths,
     const char *cause;
     int code;
 
-    add_quoted(&line, "", paths_libexec("hotwarm-postgresql"));
+    pgsql_script_quote(&line, "", paths_libexec("hotwarm-postgresql"));
     for (; *arguments != NULL; arguments++)
-        add_quoted(&line, " ", *arguments);
-    add_quoted(&line, " 2>", paths->data);
+        pgsql_script_quote(&line, " ", *arguments);
+    pgsql_script_quote(&line, " 2>", paths->data);
     buf_printf(&line, "/%s", PGSQL_FILE("errors"));
     code = run(paths, buf_text(&line));
     buf_free(&line);

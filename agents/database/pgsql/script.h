@@ -17,6 +17,11 @@ int pgsql_script_run(const struct pgsql_paths *paths,
 bool pgsql_script_ask(const struct pgsql_paths *paths, const char *command,
                       const char *argument, struct launch *answer);
 
+/* Adds `before`, and then `text` as one word of the shell. */
+struct buf;
+void pgsql_script_quote(struct buf *command, const char *before,
+                        const char *text);
+
 /* How long the archive may delay a demotion or a promotion. */
 #define PGSQL_SCRIPT_ARCHIVE_S "3"
 

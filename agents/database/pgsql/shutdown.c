@@ -196,3 +196,29 @@ bool pgsql_shutdown_drain(void *context, const char *node)
     pgsql_libpq_close(standby);
     return done;
 }
+
+bool pgsql_shutdown_deliver(struct pgsql_session *session,
+                            const char *const *standbys)
+{
+    char why[PGSQL_CONN_WHY_BYTES];
+    bool done;
+
+    if (!is_primary(session))
+        return OCF_FAIL(session->ocf, false, "the server takes no writes");
+    await_senders(session);
+    done = shut_down(session);
+    session->drained = false;
+    pgsql_shutdown_admit_logins(session);
+    for (; done && *standbys != NULL; standbys++) {
+        struct pgsql_libpq *standby =
+            pgsql_session_connect_to(session, *standbys, "database",
+                                     ocf_now_ms() + SENDER_TIMEOUT_MS, why);
+
+        if (standby == NULL || !has_shutdown_checkpoint(session, standby))
+            done = OCF_FAIL(session->ocf, false,
+                            "%s has not confirmed the last WAL", *standbys);
+        if (standby != NULL)
+            pgsql_libpq_close(standby);
+    }
+    return done;
+}

@@ -19,6 +19,11 @@ bool pgsql_shutdown_drain(void *context, const char *node);
 /* After that, before the server starts again and before the session ends. */
 void pgsql_shutdown_admit_logins(struct pgsql_session *session);
 
+/* Shuts the primary down. False, with a reason, unless all `standbys`, which end with NULL, have
+ * its last WAL. */
+bool pgsql_shutdown_deliver(struct pgsql_session *session,
+                            const char *const *standbys);
+
 /* `close_early` of driver.h. */
 bool pgsql_shutdown_close_early(void *context, struct position *last);
 

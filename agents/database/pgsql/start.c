@@ -3,18 +3,22 @@
 #include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include "agents/common/argv.h"
 #include "agents/common/paths.h"
+#include "agents/common/runfile.h"
 #include "agents/database/pgsql/account.h"
 #include "agents/database/pgsql/hba.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/position.h"
 #include "agents/database/pgsql/rewind.h"
 #include "agents/database/pgsql/script.h"
+#include "agents/database/support/run_dir.h"
 #include "agents/database/support/startup.h"
 #include "agents/database/support/unit.h"
 
@@ -306,6 +310,34 @@ static const char *find_debian_log(const struct pgsql_paths *paths,
     return path;
 }
 
+/* Only a major upgrade needs the file, and refuses without it. */
+static int host_server(const struct ocf *ocf, const struct program *program,
+                       bool hosted)
+{
+    struct buf command = {0};
+    char path[PATH_MAX];
+    int code = OCF_SUCCESS;
+
+    setenv("HOTWARM_SERVER_COMMAND",
+           run_dir_path(ocf, PGSQL_START_COMMAND, path), 1);
+    if (!hosted)
+        code = unit_start_program(ocf, program);
+    else if (access(path, F_OK) != 0)
+        return code;
+    for (const char *const *word = program->argv; hosted && *word != NULL;
+         word++)
+        pgsql_script_quote(&command, word == program->argv ? "exec " : " ",
+                           *word);
+    const char *text = buf_text(&command);
+
+    if ((runfile_write(path, text, strlen(text)) != 0 ||
+         chmod(path, 0644) != 0) &&
+        hosted)
+        code = OCF_FAIL(ocf, OCF_ERR_GENERIC, "cannot write %s", path);
+    buf_free(&command);
+    return code;
+}
+
 int pgsql_start_server(const struct database *database,
                        const struct pgsql_paths *paths)
 {
@@ -371,7 +403,7 @@ int pgsql_start_server(const struct database *database,
     add_required(ocf, &argv);
     ADD_SETTING(&argv, "cluster_name=%s", database->self);
     program.argv = (const char *const *)argv.words;
-    code = unit_start_program(ocf, &program);
+    code = host_server(ocf, &program, running.state == PROGRAM_IDLE);
     argv_free(&argv);
     if (code == OCF_SUCCESS && !ocf_given(ocf, PGSQL_PGDATA) &&
         PGSQL_SCRIPT(paths, "located", paths->bin, paths->data,

@@ -55,4 +55,8 @@ int pgsql_start_as_primary(const struct pgsql_paths *paths);
  * starts nor stops a server on such data. */
 const char *pgsql_start_recovery_file(const struct pgsql_paths *paths);
 
+/* In the run directory. hotwarm-program keeps its first command line, so `hotwarm-postgresql run`
+ * becomes the one in this file, unless that is empty. */
+#define PGSQL_START_COMMAND "server.command"
+
 #endif

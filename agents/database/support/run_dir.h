@@ -19,6 +19,8 @@
  *   directories       disk_probe     where the server's data is; until that changes
  *   pooler            pooler         the parameters for its commands; until the next command
  *   leaving           leaving        standbys that are about to stop; at most a minute
+ *   turns             turn           actions take turns; until a boot
+ *   server.command    PostgreSQL     the server's command line, if it has changed; until the next start
  *   reopened          action         when the primary's filter was last known to be closed
  *   unanswered        halt           since when the server is silent; until it answers or starts
  *   settings.started  settings       the settings at the server's start; until the next start
