@@ -8,6 +8,7 @@
 #include "lib/textfile.h"
 #include "tools/config/config_change.h"
 #include "tools/facts/lines.h"
+#include "tools/facts/unfinished.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
 
@@ -272,7 +273,8 @@ static void print_verdict(const json_t *result)
     else if (tree_is(result, "verdict", "refused"))
         text_paragraph(TEXT_BAD, "No: ", "Nothing was changed.");
     else if (tree_is(result, "verdict", "done"))
-        text_paragraph(TEXT_GOOD, "Done: ", "%s has this configuration.", name);
+        text_paragraph(TEXT_GOOD,
+                       "Done: ", "The configuration of %s is changed.", name);
     else if (tree_is(result, "verdict", "undone"))
         text_paragraph(TEXT_DOUBTFUL,
                        "Undone: ", "%s has its old configuration.", name);
@@ -282,6 +284,16 @@ static void print_verdict(const json_t *result)
             "of:\n    hotwarm config %s continue\n    hotwarm config %s undo\n",
             name, name);
     text_notes(result);
+}
+
+/* An undo also ends another command's order, if that was interrupted while it changed settings. */
+static void take_over(struct order *order)
+{
+    order->resumes =
+        unfinished_parse(order->resource, order->stored, order->notes) &&
+        *order_noted(order, "config-id") != '\0';
+    tree_string(order->notes, "kind", order->kind);
+    tree_text(order->notes, "command", "hotwarm config %s undo", order->name);
 }
 
 static int run_form(const struct form *form, struct config_change *change)
@@ -294,6 +306,8 @@ static int run_form(const struct form *form, struct config_change *change)
     change->order->timeout_s =
         command_number(change->order->call, OPTION_TIMEOUT);
     change->running_only |= shows || form->run == copy;
+    if (strcmp(form->first, "undo") == 0)
+        take_over(change->order);
     change->result = json_object();
     tree_string(change->result, "name", change->order->name);
     tree_string(change->result, "verdict", shows ? "shown" : "refused");
@@ -315,6 +329,7 @@ static int config_run(const struct call *call)
         .order = &order,
         .only_checks = call->given[OPTION_CHECK] != NULL,
         .no_restart = call->given[OPTION_NO_RESTART] != NULL,
+        .alone = call->given[OPTION_ALONE] != NULL,
         .running_only = call->given[OPTION_RUNNING] != NULL};
     const struct form *form = parse(call->words + 1, &change);
     const json_t *resource;

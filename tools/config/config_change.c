@@ -6,8 +6,10 @@
 
 #include "tools/commands/move.h"
 #include "tools/commands/restart.h"
+#include "tools/facts/database.h"
 #include "tools/facts/group.h"
 #include "tools/facts/lines.h"
+#include "tools/facts/reports.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
 #include "tools/rules.h"
@@ -97,13 +99,16 @@ static bool is_idle(const struct order *order, const char *node, bool or_spare)
     group_read_for_restart(&group, cluster, order->call,
                            cluster_resource(cluster, order->name));
     const json_t *member = tree_find(group.tree, "members", "node", node);
+    const struct database_standbys others =
+        database_count_standbys(&group, member);
     const bool idle =
         tree_count(group.tree, "members", "serves") > 0 &&
         !tree_is(member, "role", "promoted") &&
         !tree_get_flag(member, "serves") && cluster_node_is_up(cluster, node) &&
+        is_missed(&group, member) &&
         (!tree_get_flag(member, "sound") ||
-         (or_spare && tree_get_number(group.tree, "sound_standbys") >
-                          cluster_standbys_wanted(group.resource)));
+         (or_spare && others.promotable > 0 &&
+          others.counted >= cluster_standbys_wanted(group.resource)));
     group_free(&group);
     json_decref(cluster);
     return idle;
@@ -179,6 +184,10 @@ static int check(struct config_change *change)
         return COMMAND_UNSAFE;
     for (size_t i = 0; i < order->count; i++)
         take_difference(change, i);
+    if (order->count == 1 && change->running_only && !change->alone)
+        return report_failure(COMMAND_UNSAFE,
+                              "no standby can try this first; to accept that, "
+                              "add --without-redundancy");
     if (strcmp(change->words[0], "remove") == 0 &&
         !tree_has(change->result, "changes"))
         return report_failure(
@@ -277,9 +286,9 @@ static int before_restart(void *context, const char *node, bool switches)
 
     if (IS(change, UNDOES))
         return IS(change, OF("restarted", node)) ? COMMAND_GOOD : RESTART_SKIP;
-    if (!IS(change, OF("pending", node)))
-        return RESTART_SKIP;
     const int code = apply(change, node);
+    if (code == COMMAND_GOOD && !IS(change, OF("pending", node)))
+        return RESTART_SKIP;
     if (code != COMMAND_GOOD || switches)
         return code;
     snprintf(change->suspect, sizeof change->suspect, "%s", node);
@@ -326,7 +335,9 @@ static int undo_on(struct config_change *change, const char *node)
     text_plain("Putting the old file back on %s.", node);
     int code = config_change_step(change, node, "config-undo");
     if (strstr(order->answers[0].output, "left") != NULL)
-        cluster_note(change->result, "%s: %s.", node, order->answers[0].text);
+        change->left = report_failure(
+            true, "%s: %s; take the change back with set, reset or hba", node,
+            order->answers[0].text);
     if (code == COMMAND_GOOD &&
         strstr(order->answers[0].output, "restart") != NULL)
         code = order_note(order, OF("restarted", node), "1");
@@ -373,7 +384,32 @@ int config_change_undo(struct config_change *change)
     }
     if (code == COMMAND_GOOD)
         code = restart(change);
-    return code == COMMAND_GOOD ? end(change, "undone") : COMMAND_FAILED;
+    if (code == COMMAND_GOOD)
+        code = end(change, change->left ? "failed" : "undone");
+    return code == COMMAND_GOOD && !change->left ? code : COMMAND_FAILED;
+}
+
+/* As on a delayed standby, or after an earlier --no-restart. */
+static void note_pending(struct config_change *change)
+{
+    const struct order *order = change->order;
+    json_t *cluster = cluster_read();
+    struct group group;
+
+    group_read_resource(&group, cluster, order->call,
+                        cluster_resource(cluster, order->name));
+    if (change->no_restart ||
+        tree_count(group.tree, "members", "pending_restart") > 0)
+        reports_refresh(&group, order->call->run_dir, true);
+    TREE_EACH (member, group.tree, "members") {
+        if (tree_get_flag(member, "pending_restart"))
+            cluster_note(change->result,
+                         "On %s, hotwarm restart is still needed for: %s",
+                         tree_get_text(member, "node"),
+                         tree_get_text(member, "pending_settings"));
+    }
+    group_free(&group);
+    json_decref(cluster);
 }
 
 static int roll_out(struct config_change *change)
@@ -389,8 +425,10 @@ static int roll_out(struct config_change *change)
             code = apply(change, node);
         }
     }
-    if (code == COMMAND_GOOD)
+    if (code == COMMAND_GOOD) {
+        note_pending(change);
         return end(change, "done");
+    }
     if (IS(change, UNDOES) || change->rejected ||
         (*change->suspect != '\0' && !move_is_interrupted() &&
          is_idle(change->order, change->suspect, false)))
@@ -426,40 +464,62 @@ int config_change_run(struct config_change *change)
     return code == COMMAND_GOOD ? roll_out(change) : code;
 }
 
+static int copy_file(struct config_change *change, const char *node,
+                     const char *verb)
+{
+    struct order *order = change->order;
+    int code = ORDER_STEP(order, change->primary, "config-read", "", verb);
+
+    if (code == COMMAND_GOOD)
+        code = ORDER_STEP(order, node, "config-copy",
+                          change->only_checks ? "" : "write", verb,
+                          order->answers[0].output);
+    if (code == COMMAND_GOOD)
+        take_difference(change, 0);
+    return code;
+}
+
 int config_change_copy(struct config_change *change, const char *node)
 {
     struct order *order = change->order;
-    const size_t files = tree_is(order->resource, "agent", "pgsql") ? 2 : 1;
     int code = change->only_checks ? order_check(order) : order_hold(order);
 
-    if (code == COMMAND_GOOD &&
-        (*change->primary == '\0' || strcmp(node, change->primary) == 0 ||
-         IS(change, ID)))
-        code = report_failure(
+    json_array_clear(tree_list(change->result, "notes"));
+    if (code != COMMAND_GOOD)
+        return code;
+    if (*change->primary == '\0' || strcmp(node, change->primary) == 0 ||
+        IS(change, ID))
+        return report_failure(
             COMMAND_UNSAFE,
             "a copy needs a primary on another node, and no unfinished change");
-    if (code == COMMAND_GOOD && !change->no_restart &&
-        !is_idle(order, node, true))
-        code = report_failure(COMMAND_UNSAFE,
-                              "%s is offline, or cannot be spared for a "
-                              "restart; then add --no-restart",
+    if (!is_idle(order, node, true) &&
+        !((change->no_restart || change->alone) &&
+          lines_has_word(buf_text(&change->nodes), node)))
+        return report_failure(COMMAND_UNSAFE,
+                              "%s is offline, a witness, or a standby whose "
+                              "restart needs --without-redundancy",
                               node);
-    json_array_clear(tree_list(change->result, "notes"));
-    for (size_t i = 0; code == COMMAND_GOOD && i < files; i++) {
-        const char *verb = i == 0 ? "settings" : "load";
-
-        tree_string(change->result, "verdict", "failed");
-        if ((code = ORDER_STEP(order, change->primary, "config-read", "",
-                               verb)) == COMMAND_GOOD &&
-            (code = ORDER_STEP(order, node, "config-copy",
-                               change->only_checks ? "" : "write", verb,
-                               order->answers[0].output)) == COMMAND_GOOD)
-            take_difference(change, 0);
+    if (ORDER_STEP(order, node, "config-read", "", "settings") != COMMAND_GOOD)
+        return COMMAND_UNSAFE;
+    prepare_note(order, "old", order->answers[0].output);
+    if ((code = copy_file(change, node, "settings")) == COMMAND_FAILED)
+        return COMMAND_UNSAFE;
+    if (code == COMMAND_GOOD && tree_is(order->resource, "agent", "pgsql"))
+        code = copy_file(change, node, "load");
+    if (code == COMMAND_GOOD && !change->only_checks && !change->no_restart &&
+        (restart_standby(order->call, order->resource, node) != COMMAND_GOOD ||
+         ORDER_STEP(order, node, "config-confirm", "", "settings") !=
+             COMMAND_GOOD)) {
+        code = report_failure(COMMAND_FAILED,
+                              "putting the old settings back on %s", node);
+        json_array_clear(tree_list(change->result, "notes"));
+        if (ORDER_STEP(order, node, "config-copy", "write", "settings",
+                       order_noted(order, "old")) == COMMAND_GOOD &&
+            is_idle(order, node, false))
+            restart_standby(order->call, order->resource, node);
     }
-    if (code == COMMAND_GOOD && !change->only_checks && !change->no_restart)
-        code = restart_standby(order->call, order->resource, node);
-    if (code == COMMAND_GOOD)
-        tree_string(change->result, "verdict", "done");
+    tree_string(change->result, "verdict",
+                code == COMMAND_GOOD ? "done" : "failed");
     return code;
 }
 
@@ -476,6 +536,8 @@ int config_change_settings(struct order *order, const char *const *settings,
         change.words[i + 1] = settings[i];
     if (code == COMMAND_GOOD)
         code = config_change_run(&change);
+    if (!only_checks)
+        text_notes(change.result);
     json_decref(change.result);
     buf_free(&change.nodes);
     return code;

@@ -22,12 +22,12 @@ struct config_change {
     struct order *order;
     json_t *result;                      /* schemas/api/config.rng */
     const char *words[CONFIG_WORDS + 2]; /* the verb, its words, NULL */
-    bool only_checks, no_restart, running_only;
+    bool only_checks, no_restart, running_only, alone;
 
     struct buf
         nodes; /* to be freed. With blanks between them, and the primary last */
     char primary[RECORD_NAME_BYTES], suspect[RECORD_NAME_BYTES];
-    bool rejected;
+    bool rejected, left;
 };
 
 /* All return an exit code. The first sets `nodes` and `primary`. */

@@ -242,9 +242,10 @@ static void take(struct listener *listener, struct ctl *ctl,
 
 static bool is_replaced(void)
 {
-    struct stat program;
+    char path[PATH_MAX] = "";
 
-    return stat("/proc/self/exe", &program) == 0 && program.st_nlink == 0;
+    return readlink("/proc/self/exe", path, sizeof path - 1) > 0 &&
+           strstr(path, " (deleted)") != NULL;
 }
 
 /* False: the replica is stopped, or a newer program is installed. */

@@ -234,6 +234,8 @@ static int try_file(void *context, const char *path, const char *lines)
     int rc = ETIMEDOUT;
 
     (void)path;
+    if (*lines == '\0')
+        return 0;
     config_file_split(lines, &each);
     for (size_t i = 0; i < each.count; i++) {
         name_of(each.words[i], name);

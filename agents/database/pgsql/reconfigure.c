@@ -17,7 +17,7 @@ static const char AGENTS[] =
 #define LOOK                                                                   \
     "SELECT CASE WHEN source = 'client' THEN coalesce(given, boot_val) ELSE "  \
     "current_setting(n, true) END AS running, "                                \
-    "place, altered::int, (context = 'postmaster')::int AS restarts, "         \
+    "s.name, place, altered::int, (context = 'postmaster')::int AS restarts, " \
     "(context = 'internal')::int AS fixed, "                                   \
     "pending_restart::int, (source = 'command line' AND n "                    \
     "!~ " PGSQL_STANDBY_SETTINGS_LIMITS ")::int AS passed, "                   \
@@ -99,6 +99,11 @@ static int look(void *context, struct config_setting *setting)
     buf_printf(&setting->running, "%s", pgsql_conn_text(conn, "running"));
     buf_printf(&setting->place, "%s", pgsql_conn_text(conn, "place"));
     setting->known = pgsql_conn_number(conn, "known") == 1;
+    if (setting->known && value != NULL &&
+        *pgsql_conn_text(conn, "name") == '\0')
+        printf("note\tNo loaded library knows %s, so its spelling is not "
+               "checked.\n",
+               name);
     setting->restarts = pgsql_conn_number(conn, "restarts") == 1 || commits;
     setting->pending = pgsql_conn_number(conn, "pending_restart") == 1;
     if (pgsql_conn_number(conn, "passed") == 1 ||

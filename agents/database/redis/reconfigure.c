@@ -61,7 +61,7 @@ static const char *find_refusal(const struct redis_session *redis,
              value);
     const uint64_t bytes = redis_config_maxmemory(&wanted);
     return strcmp(name, "maxmemory") == 0 && bytes > 0 &&
-                   bytes < redis->info.dataset_bytes + (1 << 20)
+                   bytes < redis->info.counted_bytes + (1 << 20)
                ? "is less than the data need, so the primary would evict keys "
                  "or refuse writes"
                : "";

@@ -64,10 +64,14 @@ static int replace(const struct config_file *file, uid_t uid, int dir,
     as_user_end(&user);
     if (fd < 0)
         return rc;
-    const bool written = dprintf(fd, "%s", text) == (int)strlen(text) &&
-                         fchown(fd, file->is.st_uid, file->is.st_gid) == 0 &&
-                         fchmod(fd, file->is.st_mode & 0666) == 0 &&
-                         fsync(fd) == 0;
+    const bool written =
+        dprintf(fd, "%s", text) == (int)strlen(text) &&
+        fchown(fd,
+               is_for_root(file, dir, strrchr(file->real, '/') + 1)
+                   ? file->is.st_uid
+                   : uid,
+               file->is.st_gid) == 0 &&
+        fchmod(fd, file->is.st_mode & 0666) == 0 && fsync(fd) == 0;
     const int error = errno;
     close(fd);
     rc = as_user_begin(&user, uid, AS_USER_GROUP);
@@ -106,7 +110,8 @@ void config_file_split(const char *text, struct argv *lines)
     }
 }
 
-static size_t distance(const struct argv *lines, size_t from, const char *line)
+size_t config_file_distance(const struct argv *lines, size_t from,
+                            const char *line)
 {
     for (size_t i = from; i < lines->count; i++) {
         if (strcmp(lines->words[i], line) == 0)
@@ -126,8 +131,8 @@ void config_file_print_difference(const char *before, const char *after)
 
         if (both && strcmp(old.words[i], new.words[j]) == 0)
             i++, j++;
-        else if (both ? distance(&old, i, new.words[j]) <=
-                            distance(&new, j, old.words[i])
+        else if (both ? config_file_distance(&old, i, new.words[j]) <=
+                            config_file_distance(&new, j, old.words[i])
                       : i < old.count)
             printf("-\t%s\n", old.words[i++]);
         else

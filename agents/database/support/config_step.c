@@ -224,10 +224,22 @@ static int check_setting(struct job *job, bool changed)
     return 0;
 }
 
+static int try_text(struct job *job, const char *text)
+{
+    char path[PATH_MAX + sizeof TRIAL];
+
+    snprintf(path, sizeof path, "%s" TRIAL, job->file.real);
+    const int rc =
+        config_file_write(&job->file, TRIAL, text) != 0 ||
+        job->driver->try_file(job->context, path,
+                              job->rules ? NULL : buf_text(&job->added)) != 0;
+    config_file_write(&job->file, TRIAL, NULL);
+    return rc;
+}
+
 static int check(struct job *job)
 {
     const char *before = buf_text(&job->file.text), *text = before;
-    char path[PATH_MAX + sizeof TRIAL];
 
     printf("file\t%s\n", job->file.path);
     for (const char *const *word = job->words; *word != NULL; word++) {
@@ -242,13 +254,7 @@ static int check(struct job *job)
         puts("note\tThe first rule that matches counts. --first puts this one "
              "before the others.");
     config_file_print_difference(before, text);
-    snprintf(path, sizeof path, "%s" TRIAL, job->file.real);
-    const int rc =
-        config_file_write(&job->file, TRIAL, text) != 0 ||
-        job->driver->try_file(job->context, path,
-                              job->rules ? NULL : buf_text(&job->added)) != 0;
-    config_file_write(&job->file, TRIAL, NULL);
-    return rc;
+    return try_text(job, text);
 }
 
 static int keep(struct job *job)
@@ -324,12 +330,42 @@ static int change(struct job *job, bool undoes)
            (!undoes && driver->reload != NULL && confirm(job) != 0);
 }
 
+/* Fails for a line that `other` lacks, and that says where the node's own files are. */
+static int check_places(struct job *job, const char *text, const char *other)
+{
+    struct argv lines = {0}, others = {0};
+    int rc = 0;
+
+    config_file_split(text, &lines);
+    config_file_split(other, &others);
+    for (size_t i = 0; rc == 0 && i < lines.count; i++) {
+        const char *line = lines.words[i],
+                   *name = take(job, line + strspn(line, " \t"))->name;
+
+        if (config_step_matches("@(*dir?(name)|*@(data|undo)_directory|*[bd]"
+                                "filename|*_file_path|hba_file|@(log_bin|relay_"
+                                "log)?(_index)|log_basename|appendonly)",
+                                name) &&
+            config_file_distance(&others, 0, line) == SIZE_MAX)
+            rc = ORDER_STEP_FAIL("%s differs from the primary's, and the "
+                                 "node's data depend on it: use set instead",
+                                 name);
+    }
+    argv_free(&lines);
+    argv_free(&others);
+    return rc;
+}
+
 static int copy(struct job *job)
 {
     const char *before = buf_text(&job->file.text);
 
     printf("file\t%s\n", job->file.path);
     config_file_print_difference(before, *job->words);
+    if (!job->rules && (check_places(job, before, *job->words) != 0 ||
+                        check_places(job, *job->words, before) != 0 ||
+                        try_text(job, *job->words) != 0))
+        return 1;
     if (*job->id == '\0' || strcmp(before, *job->words) == 0)
         return 0;
     printf("note\tThe old file is %s" OLD ".\n", job->file.real);

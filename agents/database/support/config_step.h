@@ -54,7 +54,7 @@ struct config_driver {
     void (*list)(void *context, struct argv *names); /* those in the files */
     int (*look)(void *context, struct config_setting *setting);
 
-    /* `path` is the edited copy, and `lines` are the new ones; NULL for rules. */
+    /* `path` is the edited copy, and `lines` are the new ones; NULL for rules. With "", it needs no connection. */
     int (*try_file)(void *context, const char *path, const char *lines);
 
     /* Each may be NULL. `set` is for one that needs no restart. */
