@@ -22,6 +22,7 @@
     F(config)                                                                  \
     F(restart)                                                                 \
     F(upgrade)                                                                 \
+    F(backup)                                                                  \
     F(adopt)                                                                   \
     F(reinit)                                                                  \
     F(leave)                                                                   \

@@ -10,6 +10,11 @@ libadmin_a_SOURCES = \
 	tools/availability/observed.c \
 	tools/availability/quantity.c tools/availability/quantity.h \
 	tools/availability/sheet.c \
+	tools/backup/backup.c tools/backup/backup.h \
+	tools/backup/backup_command.c \
+	tools/backup/backup_restore.c \
+	tools/backup/backup_setup.c \
+	tools/backup/backup_time.c tools/backup/backup_time.h \
 	tools/command.c tools/command.h \
 	tools/commands.c \
 	tools/commands/acknowledge.c \
@@ -69,6 +74,7 @@ libadmin_a_SOURCES = \
 	tools/facts/advice.c tools/facts/advice.h \
 	tools/facts/address.c tools/facts/address.h \
 	tools/facts/ask.c tools/facts/ask.h \
+	tools/facts/backups.c tools/facts/backups.h \
 	tools/facts/cluster.c tools/facts/cluster.h \
 	tools/facts/corosync.c tools/facts/corosync.h \
 	tools/facts/database.c tools/facts/database.h \

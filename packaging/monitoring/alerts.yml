@@ -211,6 +211,25 @@ groups:
           summary: "The standby of {{ $labels.resource }} on {{ $labels.member }} lags by more than 30 s."
           description: "Type: hotwarm explain {{ $labels.resource }} {{ $labels.member }}"
 
+      # Without a timer, a daily backup is expected.
+      - alert: HotwarmBackupOld
+        expr: |
+          time() - max by (job, group) (hotwarm_database_backup_timestamp_seconds)
+          > 2 * max by (job, group) (hotwarm_database_backup_interval_seconds > 0 or hotwarm_database_backup_interval_seconds + 86400)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.group }} has {{ if gt $value 1e9 }}no backup{{ else }}had no backup for {{ $value | humanizeDuration }}{{ end }}."
+          description: "Type: hotwarm backup {{ $labels.group }} run"
+
+      - alert: HotwarmRestoreUntested
+        expr: time() - max by (job, group) (hotwarm_database_backup_tested_timestamp_seconds) > 35 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "No restore of {{ $labels.group }} has been tested{{ if lt $value 1e9 }} for {{ $value | humanizeDuration }}{{ end }}."
+          description: "Type: hotwarm backup {{ $labels.group }} test"
+
       - alert: HotwarmPacemakerDown
         expr: hotwarm_pacemaker_up == 0
         for: 5m

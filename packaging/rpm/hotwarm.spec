@@ -74,6 +74,7 @@ Recommends:     pcs
 Suggests:       haproxy
 Suggests:       mariadb-server
 Suggests:       postgresql-server
+Suggests:       pgbackrest
 Suggests:       nginx
 
 %description resource-agents

@@ -304,6 +304,28 @@ tests:
         eval_time: 20m
         exp_samples: [{labels: '{alertname="HotwarmDatabaseLags",group="bad"}', value: 1}]
 
+  - name: BackupOld, not after a day without a timer
+    interval: 1m
+    input_series:
+      - {series: 'hotwarm_database_backup_timestamp_seconds{node="a",group="bad"}', values: -8000+0x20}
+      - {series: 'hotwarm_database_backup_interval_seconds{node="a",group="bad"}', values: 3600+0x20}
+      - {series: 'hotwarm_database_backup_timestamp_seconds{node="a",group="good"}', values: -90000+0x20}
+      - {series: 'hotwarm_database_backup_interval_seconds{node="a",group="good"}', values: 0+0x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="HotwarmBackupOld",group="bad"}', value: 1}]
+
+  - name: RestoreUntested, not after a month
+    interval: 1m
+    input_series:
+      - {series: 'hotwarm_database_backup_tested_timestamp_seconds{node="a",group="bad"}', values: -3100000+0x20}
+      - {series: 'hotwarm_database_backup_tested_timestamp_seconds{node="a",group="good"}', values: -2700000+0x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="HotwarmRestoreUntested",group="bad"}', value: 1}]
+
   - name: PacemakerDown, not for a restart
     interval: 1m
     input_series:

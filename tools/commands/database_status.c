@@ -6,6 +6,7 @@
 
 #include "tools/commands/overview.h"
 #include "tools/facts/advice.h"
+#include "tools/facts/backups.h"
 #include "tools/facts/defects.h"
 #include "tools/facts/lost_slots.h"
 #include "tools/facts/reports.h"
@@ -176,6 +177,7 @@ static void print(const json_t *result)
         text_plain("No monitor runs in maintenance mode, so this table can be "
                    "out of date.");
     print_members(result);
+    backups_print(result);
     versions_print(trees, NULL);
     json_decref(trees);
     print_differences(result);

@@ -13,6 +13,7 @@
 #include "agents/database/node/events.h"
 #include "agents/database/report/details.h"
 #include "lib/mem.h"
+#include "tools/facts/backups.h"
 #include "tools/facts/defects.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/retained.h"
@@ -291,7 +292,8 @@ static void take_details(const struct group *group, json_t *member,
     static const char *const texts[] = {
         "position",        "progress",       "lost_slots",
         "idle_slots",      "slot_risk",      "full_disk",
-        "routing_failure", "outdated_files", "outdated_processes"};
+        "routing_failure", "outdated_files", "outdated_processes",
+        "backup_failure",  "restored_to"};
     char value[LINE_BYTES], node[LINE_BYTES];
     int64_t bytes, transactions, ms;
 
@@ -307,6 +309,8 @@ static void take_details(const struct group *group, json_t *member,
                   tree_has(member, "outdated_files") ||
                       tree_has(member, "outdated_processes"));
     }
+    if (first_line(text, "backup", value))
+        backups_take(group->tree, value);
     if (first_line(text, "lag_bytes", value))
         set_figure(member, "lag_bytes", strtoll(value, NULL, 10));
     for (const char *rest = text; tree_is(member, "role", "promoted") &&

@@ -13,6 +13,7 @@
 #include "agents/common/paths.h"
 #include "agents/database/actions/database.h"
 #include "agents/database/pgsql/account.h"
+#include "agents/database/pgsql/backup.h"
 #include "agents/database/pgsql/driver.h"
 #include "agents/database/pgsql/full_disk.h"
 #include "agents/database/pgsql/handback.h"
@@ -219,6 +220,7 @@ static void name_unit(const struct ocf *ocf, struct unit *unit)
 static const struct order_step *const orders[] = {
     pgsql_reconfigure_steps,
     pgsql_upgrade_steps,
+    pgsql_backup_steps,
     NULL,
 };
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agents/database/pgsql/backup.h"
 #include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/full_disk.h"
 #include "agents/database/pgsql/param.h"
@@ -255,6 +256,8 @@ void pgsql_describe(void *context, struct details *details)
         details_add(details, "full_disk", full);
     if (session->found && session->site != SITE_NONE)
         pgsql_copy_describe_kept(&session->paths, details);
+    if (session->found)
+        pgsql_backup_tend(session, details);
     if (conn == NULL)
         return;
     /* statement_timeout does not end a wait for a disk. */

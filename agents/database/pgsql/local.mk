@@ -7,6 +7,8 @@ dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-rewind
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-swap
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-upgrade
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-archive
+dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-backup
+dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-restore
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-trial
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-config
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-handback
@@ -15,6 +17,7 @@ driver_sources += \
 	agents/database/pgsql/account.c agents/database/pgsql/account.h \
 	agents/database/pgsql/agent.c \
 	agents/database/pgsql/backlog.c agents/database/pgsql/backlog.h \
+	agents/database/pgsql/backup.c agents/database/pgsql/backup.h \
 	agents/database/pgsql/check.c agents/database/pgsql/check.h \
 	agents/database/pgsql/check_config.c agents/database/pgsql/check_config.h \
 	agents/database/pgsql/check_databases.c agents/database/pgsql/check_databases.h \

@@ -27,6 +27,9 @@ enum pgsql_param {
     PGSQL_COPY_RATE,
     PGSQL_COPY_COMMAND,
     PGSQL_COPY_IN_PLACE,
+    PGSQL_BACKUP_EVERY,
+    PGSQL_BACKUP_HOUR,
+    PGSQL_BACKUP_KEEP,
     /* Accepted and ignored. */
     PGSQL_STOP_ESCALATE_STANDBY,
     PGSQL_PSQL,

@@ -49,6 +49,8 @@
  *   unused             `upgrade`     in the new version: it may be deleted unasked; until it is adopted
  *   upgrade.log        `upgrade`     the output of its last program; until a check succeeds
  *   kept-DATE          `swap`        replaced data or their WAL; see copy.h
+ *   backup             `backup`      what the repository has (hotwarm-postgresql-backup); always
+ *   restore, test      `backup`      a restored copy, also in each tablespace; until it is discarded
  *   inherit            start         the archive may lack earlier WAL; until `archive` has finished
  *   unarchived         `hold`        in pg_wal: WAL for the archive; until `archive` has finished
  *   reserved           `reserve`     in pg_wal: fetched history files; until the next start

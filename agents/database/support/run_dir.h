@@ -29,6 +29,7 @@
  *   inspected         PostgreSQL     a note: which databases to check first; until the next check
  *   parameters        checkup        digests of those at the server's start; until the next start
  *   outdated          outdated       replaced programs that still run; until something changes
+ *   backup            PostgreSQL     a note: when the repository was last read; until the next time
  *   hand-back*        handback       the parameters for that worker; while it is being started
  *   serving           incident       a note: the primary's closing is still to be explained
  *   blocked           incident       a note: when the lease lapsed; until clients are admitted

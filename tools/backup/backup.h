@@ -1,0 +1,61 @@
+/* backup: what the actions of `hotwarm backup` share.
+ *
+ * WHAT
+ *   The nodes do the work (agents/database/pgsql/backup.h). The result: schemas/api/backup.rng.
+ *   Functions that return int return an exit code, and have printed the error.
+ */
+#ifndef HOTWARM_TOOLS_BACKUP_H
+#define HOTWARM_TOOLS_BACKUP_H
+
+#include "tools/backup/backup_time.h"
+#include "tools/facts/group.h"
+#include "tools/order/order.h"
+
+enum backup_option {
+    BACKUP_CHECK,
+    BACKUP_REPOSITORY,
+    BACKUP_KEEP,
+    BACKUP_EVERY,
+    BACKUP_HOUR,
+    BACKUP_BARE,
+    BACKUP_LONG,
+    BACKUP_FULL,
+    BACKUP_TO,
+    BACKUP_REPLACE,
+    BACKUP_NODE,
+    BACKUP_OPTIONS
+};
+
+enum { BACKUP_TEXT_BYTES = 600, BACKUP_LONG_S = 7 * 86400 };
+
+struct backup {
+    const char *const *given; /* by enum backup_option */
+    struct order order;
+    struct group group;              /* as the command found it */
+    char primary[RECORD_NAME_BYTES]; /* "": none takes writes */
+    char target[BACKUP_TIME_BYTES];
+    char token[BACKUP_TIME_BYTES]; /* differs for each command */
+    json_t *result;
+};
+
+/* The line "NAME VALUE" of the last step's first answer, or "". It lasts until the next call. */
+const char *backup_answer(const struct backup *backup, const char *name);
+
+/* Puts that into the result. */
+void backup_take(const struct backup *backup, const char *name);
+
+/* order_begin, with this command's line. */
+int backup_begin(struct backup *backup);
+
+/* Waits until a node takes writes, and sets `primary`. */
+int backup_await_primary(struct backup *backup);
+
+/* Has the primary take a backup: `mode` is that of the step backup-run. */
+int backup_run(struct backup *backup, const char *mode);
+
+/* The actions. The second one is also `test`, which has no --to. */
+int backup_setup(struct backup *backup);
+int backup_restore(struct backup *backup);
+int backup_discard(struct backup *backup);
+
+#endif

@@ -1,0 +1,206 @@
+/* hotwarm backup: its command line, and its result. */
+#include <fnmatch.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tools/backup/backup.h"
+#include "tools/facts/lines.h"
+#include "tools/facts/sites.h"
+#include "tools/output/report.h"
+#include "tools/output/text.h"
+
+static const struct usage_option options[BACKUP_OPTIONS] = {
+    [BACKUP_CHECK] = {.name = "check", .text = "Only shows what would happen."},
+    [BACKUP_REPOSITORY] = {.name = "repository",
+                           .value = "DIR",
+                           .text = "A directory that all nodes share, in place "
+                                   "of repo1-path in pgbackrest.conf."},
+    [BACKUP_KEEP] = {.name = "keep",
+                     .value = "N",
+                     .text = "setup: how many full backups are kept. Without "
+                             "it: 2, or as many as are kept now.",
+                     .low = 1,
+                     .high = 9999},
+    [BACKUP_EVERY] = {.name = "every",
+                      .value = "HOURS",
+                      .text = "setup: the time between backups; 0: no timer.",
+                      .fallback = "24",
+                      .high = 168},
+    [BACKUP_HOUR] = {.name = "hour",
+                     .value = "HOUR",
+                     .text = "setup: the local time from which that counts.",
+                     .fallback = "2",
+                     .high = 23},
+    [BACKUP_BARE] = {.name = "without-redundancy",
+                     .text = "setup: as for restart; two nodes need it."},
+    [BACKUP_LONG] = {.name = "long-statements",
+                     .value = "WHAT",
+                     .text = "setup: as for restart.",
+                     .words = {"refuse", "end"},
+                     .fallback = "refuse"},
+    [BACKUP_FULL] = {.name = "full", .text = "run: takes a full backup."},
+    [BACKUP_TO] = {.name = "to",
+                   .value = "TIME",
+                   .text = "restore: a time with its zone, or latest."},
+    [BACKUP_REPLACE] = {.name = "replace",
+                        .text = "restore: the copy becomes the database."},
+    [BACKUP_NODE] = {.name = "node",
+                     .value = "NODE",
+                     .text = "restore, test: where. Without it: a standby."},
+};
+
+static int run(struct backup *backup)
+{
+    const int code =
+        backup_run(backup, backup->given[BACKUP_CHECK] != NULL  ? "check"
+                           : backup->given[BACKUP_FULL] != NULL ? "full"
+                                                                : "auto");
+
+    tree_string(backup->result, "node", backup->primary);
+    backup_take(backup, "label");
+    if (tree_has(backup->result, "label"))
+        tree_text(backup->result, "summary", "%s has taken the backup %s.",
+                  backup->primary, backup_answer(backup, "label"));
+    return code;
+}
+
+static const struct action {
+    const char *name, *options;
+    bool needs_primary;
+    int (*run)(struct backup *backup);
+} actions[] = {
+    {"setup",
+     "check repository keep every hour without-redundancy long-statements",
+     true, backup_setup},
+    {"run", "check full", true, run},
+    {"test", "check repository node", false, backup_restore},
+    {"restore", "check repository node to replace", false, backup_restore},
+    {"discard", "check", false, backup_discard},
+    {0}};
+
+static int check_line(struct backup *backup, const struct action *action)
+{
+    const char *to = backup->given[BACKUP_TO],
+               *path = backup->given[BACKUP_REPOSITORY];
+    const char *fault = backup_time_parse(to != NULL ? to : "latest",
+                                          time(NULL), backup->target);
+
+    if (action->name == NULL)
+        return report_failure(COMMAND_USAGE,
+                              "the resource must be followed by setup, run, "
+                              "test, restore or discard");
+    for (size_t i = 0; i < BACKUP_OPTIONS; i++) {
+        if (backup->given[i] != NULL &&
+            !lines_has_word(action->options, options[i].name))
+            return report_failure(COMMAND_USAGE, "%s does not take --%s",
+                                  action->name, options[i].name);
+    }
+    if (fault != NULL || (to == NULL && lines_has_word(action->options, "to")))
+        return report_failure(COMMAND_USAGE,
+                              "--to %s; give a time such as '2026-03-01 "
+                              "12:00:00+01', or latest",
+                              fault != NULL ? fault : "is missing");
+    if (path != NULL && (strlen(path) >= COMMAND_DIR_BYTES || *path != '/' ||
+                         fnmatch("*[!-A-Za-z0-9_./+@:]*", path, 0) == 0))
+        return report_failure(COMMAND_USAGE,
+                              "--repository must be an absolute path of "
+                              "letters, digits and -_.+@:; set any other in "
+                              "/etc/pgbackrest.conf");
+    return COMMAND_GOOD;
+}
+
+static void print(const json_t *result)
+{
+    if (tree_has(result, "reached") && tree_is(result, "verdict", "done"))
+        text_plain("The last restored commit is of %s.",
+                   tree_get_text(result, "reached"));
+    if (tree_is(result, "verdict", "possible"))
+        text_paragraph(TEXT_GOOD, "Yes: ", "it is possible.");
+    if (tree_has(result, "summary"))
+        text_paragraph(TEXT_GOOD, "Done: ", "%s",
+                       tree_get_text(result, "summary"));
+    text_command(result, 6);
+}
+
+static int act(struct backup *backup, const struct action *action)
+{
+    const char *name = backup->order.name;
+    const bool checks = backup->given[BACKUP_CHECK] != NULL;
+    const uint64_t begin_ms = ocf_now_ms();
+
+    if (!sites_is_passive(backup->group.tree))
+        snprintf(backup->primary, sizeof backup->primary, "%s",
+                 tree_get_text(backup->group.primary, "node"));
+    if (action->needs_primary && *backup->primary == '\0')
+        return report_failure(COMMAND_UNSAFE,
+                              "%s has no primary in this cluster; see hotwarm "
+                              "explain %s",
+                              name, name);
+    snprintf(backup->token, sizeof backup->token, "hotwarm-%" PRIu64 "-%d",
+             (uint64_t)time(NULL), (int)getpid());
+    backup->result = json_pack("{ssss}", "name", name, "action", action->name);
+    const int code = action->run(backup);
+
+    tree_string(backup->result, "verdict",
+                code == COMMAND_GOOD ? (checks ? "possible" : "done")
+                : checks || code == COMMAND_UNSAFE ? "refused"
+                                                   : "failed");
+    tree_number(backup->result, "took_ms", ocf_now_ms() - begin_ms);
+    report_result("database_backup", backup->result, print);
+    return code;
+}
+
+static int backup_command_run(const struct call *call)
+{
+    struct backup backup = {.given = call->given};
+    const struct action *action = actions;
+    const json_t *resource;
+
+    while (action->name != NULL && strcmp(action->name, call->words[1]) != 0)
+        action++;
+    if (check_line(&backup, action) != COMMAND_GOOD)
+        return COMMAND_USAGE;
+    setvbuf(stdout, NULL, _IOLBF, 0);
+    json_t *cluster = cluster_read();
+    int code = cluster_find_resource(cluster, call->words[0], &resource);
+
+    if (code == COMMAND_GOOD && !tree_is(resource, "agent", "pgsql"))
+        code = report_failure(COMMAND_USAGE,
+                              "the command is for PostgreSQL; see "
+                              "mariadb-data.md or redis.md of the manual, or "
+                              "hotwarm snapshot for a replica group");
+    if (code == COMMAND_GOOD) {
+        code = order_open(&backup.order, call, cluster, resource,
+                          action->run == backup_setup ? "backup" : "restore");
+        group_read_resource(&backup.group, cluster, call, resource);
+        if (code == COMMAND_GOOD)
+            code = act(&backup, action);
+        group_free(&backup.group);
+        order_close(&backup.order);
+    }
+    json_decref(cluster);
+    return code;
+}
+
+const struct command command_backup = {
+    .name = "backup",
+    .words = "RESOURCE ACTION",
+    .summary = "Backs up and restores a PostgreSQL database with pgBackRest. "
+               "ACTION is setup, run, test, restore or discard.",
+    .details =
+        "setup turns on the WAL archive, which restarts the servers in turn, "
+        "and takes a backup. The primary then takes one every day: a full one "
+        "each week, else a differential one. run takes one now. test restores "
+        "the latest state, and checks it with pg_amcheck.\n\n"
+        "restore starts a read-only copy beside the database, and discard "
+        "deletes it. With --replace, the database restarts with that copy, "
+        "after you type the name of the resource or give it with --confirm. "
+        "The old data are kept. discard gives up an interrupted "
+        "replacement.\n\n"
+        "Type it as root on any node, and again after an interruption.",
+    .options = options,
+    .option_count = BACKUP_OPTIONS,
+    .run = backup_command_run,
+};

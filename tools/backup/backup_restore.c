@@ -1,0 +1,387 @@
+/* hotwarm backup restore and test: a copy beside one node's data, which --replace makes the database.
+ *
+ *      restore --> stop all --> swap --> start all --> adopt --> a new backup
+ *                  '--------- an unfinished order ---------'
+ *
+ * Its notes: node, target, and after the swap kept and author, which identifies the restored data. */
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agents/database/rules/override.h"
+#include "tools/backup/backup.h"
+#include "tools/commands/confirm.h"
+#include "tools/facts/run.h"
+#include "tools/output/report.h"
+#include "tools/output/text.h"
+
+enum { WAIT_MS = 600000 };
+
+static int read_record(struct backup *backup, struct record *record)
+{
+    struct order *order = &backup->order;
+
+    return record_store_group.read(order_store(order), record) == 0
+               ? COMMAND_GOOD
+               : report_failure(COMMAND_UNDECIDED,
+                                "the record of %s cannot be read: %s",
+                                order->name, order->store.why);
+}
+
+/* A standby spares the primary. 0: the node will not do. */
+static int rank(const struct backup *backup, const struct record *record,
+                const json_t *member)
+{
+    const struct order *order = &backup->order;
+    const char *node = tree_get_text(member, "node");
+    const bool current =
+        tree_get_flag(member, "sound") || strcmp(node, backup->primary) == 0;
+
+    if (!cluster_node_is_up(order->cluster, node) ||
+        (record->count > 0 && record_get(record, node) == NULL) ||
+        (!tree_has(member, "health") &&
+         cluster_ban(order->cluster, order->resource, node) != NULL))
+        return 0;
+    if (backup->given[BACKUP_REPLACE] != NULL &&
+        (tree_get_flag(member, "nofailover") || tree_has(member, "delay_s") ||
+         (!current && !order->resumes && *backup->primary != '\0') ||
+         strcmp(cluster_node_state(order->cluster, node), "online") != 0 ||
+         cluster_ban(order->cluster, order->resource, node) != NULL))
+        return 0;
+    return 1 + tree_is(order->cluster, "local", node) +
+           2 * (strcmp(node, backup->primary) != 0) + 4 * current +
+           8 * (backup->given[BACKUP_TO] != NULL &&
+                tree_has(member, "restored_to")) +
+           16 * (strcmp(node, order_noted(order, "node")) == 0);
+}
+
+static int choose_node(struct backup *backup)
+{
+    struct order *order = &backup->order;
+    const char *given = backup->given[BACKUP_NODE];
+    const json_t *wanted =
+        given != NULL ? cluster_find_node(order->cluster, given) : NULL;
+    struct record record;
+    int best = 0;
+
+    if (given != NULL && wanted == NULL)
+        return COMMAND_NO_SUCH;
+    if (read_record(backup, &record) != COMMAND_GOOD)
+        return COMMAND_UNDECIDED;
+    if (backup->given[BACKUP_REPLACE] != NULL &&
+        record.site.role != SITE_NONE && record.site.role != SITE_ACTIVE)
+        return report_failure(COMMAND_UNSAFE,
+                              "only the active site's data can be replaced; "
+                              "see hotwarm status %s",
+                              order->name);
+    TREE_EACH (member, backup->group.tree, "members") {
+        if (rank(backup, &record, member) > best &&
+            (given == NULL ||
+             tree_is(member, "node", tree_get_text(wanted, "name")))) {
+            best = rank(backup, &record, member);
+            tree_copy(backup->result, member, "node");
+        }
+    }
+    return best > 0 ? COMMAND_GOOD
+                    : report_failure(
+                          COMMAND_UNSAFE,
+                          "the restore needs a node that is online and has %s, "
+                          "and with --replace one that could take over; see "
+                          "hotwarm status %s",
+                          order->name, order->name);
+}
+
+/* The primary first names its timeline; with a `point`, it also archives its latest WAL. An earlier time
+ * may be in the archive even if that fails. */
+static int run_step(struct backup *backup, const char *step, const char *point)
+{
+    struct order *order = &backup->order;
+    char source[16] = "";
+    int code;
+
+    if (*backup->primary != '\0') {
+        order->quiet = strcmp(backup->target, "latest") != 0;
+        code = ORDER_STEP(order, backup->primary, "backup-flush", point);
+        if (code != COMMAND_GOOD && !order->quiet)
+            return code;
+        if (code != COMMAND_GOOD && point != NULL)
+            text_plain("The archive may lack the latest commits: %s",
+                       order->answers[0].text);
+        order->quiet = false;
+        snprintf(source, sizeof source, "%s", backup_answer(backup, "source"));
+    }
+    if (point != NULL)
+        order->timeout_s = BACKUP_LONG_S;
+    code = ORDER_STEP(order, tree_get_text(backup->result, "node"), step,
+                      backup->target, source,
+                      *source != '\0' && point != NULL ? point : "",
+                      backup->given[BACKUP_REPLACE]);
+    backup_take(backup, "label");
+    backup_take(backup, "reached");
+    return code;
+}
+
+/* ---- replacing ---- */
+
+#define CRM_RESOURCE(...)                                                      \
+    run_tool((const char *const[]){"crm_resource", "--resource", __VA_ARGS__,  \
+                                   NULL},                                      \
+             WAIT_MS, NULL)
+
+/* That of the clone, which the resource's own would override. NULL removes it. */
+static int set_role(const struct order *order, const char *role)
+{
+    if (CRM_RESOURCE(tree_get_text(order->resource, "top"), "--meta", "--force",
+                     role != NULL ? "--set-parameter" : "--delete-parameter",
+                     "target-role", role != NULL ? "--parameter-value" : NULL,
+                     role) ||
+        CRM_RESOURCE(order->name, "--meta", "--force",
+                     "--delete-parameter=target-role"))
+        return report_failure(
+            COMMAND_FAILED,
+            "cannot change the target-role; type the command again");
+    return COMMAND_GOOD;
+}
+
+static int stop_all(const struct order *order)
+{
+    const uint64_t end = ocf_now_ms() + WAIT_MS;
+
+    if (set_role(order, "Stopped") != COMMAND_GOOD)
+        return COMMAND_FAILED;
+    for (; ocf_now_ms() < end; sleep(1)) {
+        json_t *cluster = cluster_read();
+        const bool stopped =
+            tree_get_flag(cluster, "live") &&
+            tree_find(cluster, "nodes", "state", "unclean") == NULL &&
+            tree_size(cluster_resource(cluster, order->name), "instances") == 0;
+
+        json_decref(cluster);
+        if (stopped)
+            return COMMAND_GOOD;
+    }
+    return report_failure(COMMAND_TIMEOUT,
+                          "%s has not stopped; see pcs status, and type the "
+                          "command again",
+                          order->name);
+}
+
+static bool is_restored(const struct order *order,
+                        const struct position *position)
+{
+    for (size_t i = 0; i < position->count; i++) {
+        if (strcmp(strchrnul(position->parts[i].author, '-'),
+                   order_noted(order, "author")) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* No server may be promoted meanwhile: one with the old data would acknowledge commits that are then lost.
+ * Starts may have failed on those data, and after an interruption somebody may have enabled them. */
+static int adopt(struct backup *backup, const char *node)
+{
+    struct order *order = &backup->order;
+    struct record old, next;
+
+    text_plain("Starting %s with the restored data.", order->name);
+    if (read_record(backup, &old) ||
+        (!is_restored(order, &old.base) &&
+         (stop_all(order) || set_role(order, "Unpromoted"))))
+        return COMMAND_FAILED;
+    CRM_RESOURCE(order->name, "--cleanup");
+    for (uint64_t end = ocf_now_ms() + WAIT_MS; ocf_now_ms() < end;
+         usleep(200000)) {
+        if (record_store_group.read(order_store(order), &old) != 0)
+            continue;
+        if (is_restored(order, &old.base))
+            return set_role(order, NULL);
+        next = old;
+        if (record_get(&old, node) != NULL &&
+            is_restored(order, &record_get(&old, node)->position) &&
+            override_adopt(&next, node, true) == OVERRIDE_DONE)
+            record_store_group.write(order_store(order), &old, &next);
+    }
+    return report_failure(COMMAND_TIMEOUT,
+                          "%s has not started on the restored data; see "
+                          "hotwarm explain %s, and type the command again",
+                          node, order->name);
+}
+
+static int swap(struct backup *backup, const char *node)
+{
+    struct order *order = &backup->order;
+    int code = run_step(backup, "backup-restore", backup->token);
+
+    if (code != COMMAND_GOOD)
+        return code;
+    text_plain("Stopping %s on all nodes.", order->name);
+    if (order_note(order, "author", "") || order_note(order, "node", node) ||
+        order_note(order, "target", backup->target) || backup_begin(backup) ||
+        stop_all(order))
+        return COMMAND_FAILED;
+    code = ORDER_STEP(order, node, "backup-replace", backup->target);
+    if (code == COMMAND_GOOD)
+        return order_note(order, "kept", backup_answer(backup, "kept")) ||
+               order_note(order, "author", backup_answer(backup, "author"));
+    if (*backup_answer(backup, "untouched") != '\0' && !order->resumes &&
+        (cluster_is_disabled(order->resource) ||
+         set_role(order, NULL) == COMMAND_GOOD))
+        order_finish(order);
+    else
+        command_error("%s is stopped; type the command again, or give up with "
+                      "hotwarm backup %s discard",
+                      order->name, order->name);
+    return code;
+}
+
+static int check_replace(struct backup *backup)
+{
+    struct order *order = &backup->order;
+
+    TREE_EACH (node, order->cluster, "nodes") {
+        const char *name = tree_get_text(node, "name");
+
+        if (tree_is(node, "state", "unclean") ||
+            !cluster_is_managed_on(order->cluster, order->resource, name))
+            return report_failure(COMMAND_UNSAFE,
+                                  "Pacemaker cannot stop %s on %s; end the "
+                                  "maintenance, or fence that node",
+                                  order->name, name);
+    }
+    return backup->given[BACKUP_CHECK] != NULL ? order_check(order)
+                                               : order_hold(order);
+}
+
+static int replace(struct backup *backup, const char *node, bool swapped)
+{
+    struct order *order = &backup->order;
+
+    if (!confirm_name(order->call, "resource", order->call->words[0]))
+        return COMMAND_FAILED;
+    if ((swapped ? backup_begin(backup) : swap(backup, node)) ||
+        adopt(backup, node))
+        return COMMAND_FAILED;
+    tree_string(backup->result, "kept", order_noted(order, "kept"));
+    if (order_finish(order) || backup_await_primary(backup))
+        return COMMAND_FAILED;
+    text_plain("%s has its primary on %s.", order->name, backup->primary);
+    const bool is_set_up = tree_has(order->parameters, "backup_every");
+
+    /* A full one would expire the backups that a second try needs. */
+    if (!is_set_up || backup_run(backup, "diff") != COMMAND_GOOD)
+        tree_text(backup->result, "command", "hotwarm backup %s %s%s%s",
+                  order->name, is_set_up ? "run" : "setup",
+                  backup->given[BACKUP_REPOSITORY] ? " --repository " : "",
+                  backup->given[BACKUP_REPOSITORY]
+                      ? backup->given[BACKUP_REPOSITORY]
+                      : "");
+    tree_text(backup->result, "summary",
+              "%s has the restored data, which the other nodes now take. The "
+              "old data stay on %s until you delete %s%s",
+              order->name, node, tree_get_text(backup->result, "kept"),
+              tree_has(backup->result, "command")
+                  ? ". There is no new backup yet, so type:"
+                  : "");
+    return COMMAND_GOOD;
+}
+
+/* ---- the actions ---- */
+
+static int restore_beside(struct backup *backup, const char *node)
+{
+    const bool tests = backup->given[BACKUP_TO] == NULL;
+    const char *user = cluster_parameter(backup->order.resource, "pgdba");
+    json_t *result = backup->result;
+    const int code = run_step(backup, tests ? "backup-test" : "backup-restore",
+                              backup->token);
+
+    if (code != COMMAND_GOOD)
+        return code;
+    if (tests) {
+        tree_text(result, "summary",
+                  "the restored data have passed the check.");
+        return code;
+    }
+    backup_take(backup, "socket");
+    tree_number(result, "port", 5432);
+    tree_text(result, "summary",
+              "a read-only copy runs on %s, until you type hotwarm backup %s "
+              "discard. To connect, type there:",
+              node, backup->order.name);
+    tree_text(result, "command", "runuser -u %s -- psql -h %s -p 5432 postgres",
+              *user != '\0' ? user : "postgres",
+              tree_get_text(result, "socket"));
+    return code;
+}
+
+int backup_restore(struct backup *backup)
+{
+    struct order *order = &backup->order;
+    const bool replaces = backup->given[BACKUP_REPLACE] != NULL;
+    int code = choose_node(backup);
+    const char *node = tree_get_text(backup->result, "node");
+    const bool swapped =
+        replaces && *order_noted(order, "author") != '\0' &&
+        strcmp(order_noted(order, "node"), node) == 0 &&
+        strcmp(order_noted(order, "target"), backup->target) == 0;
+
+    tree_string(backup->result, "target", backup->target);
+    if (backup->given[BACKUP_REPOSITORY] != NULL)
+        tree_text(order->parameters, "restore_command", "%s --repo1-path=%s",
+                  cluster_parameter(order->resource, "restore_command"),
+                  backup->given[BACKUP_REPOSITORY]);
+    if (code == COMMAND_GOOD && replaces)
+        code = check_replace(backup);
+    if (code == COMMAND_GOOD && !swapped)
+        code = run_step(backup, "backup-plan", NULL);
+    if (code != COMMAND_GOOD)
+        return code;
+    if (!swapped)
+        text_plain("%s restores the backup %s, and replays the archive to %s.",
+                   node, tree_get_text(backup->result, "label"),
+                   backup->target);
+    if (replaces)
+        text_paragraph(
+            TEXT_BAD, "Loss: ",
+            "%s then restarts without all later commits, also those made "
+            "during the restore, and without "
+            "replication slots and the rows of unlogged tables. Until a "
+            "standby has the restored data, there is no redundancy, "
+            "and with sync_strict writes wait. Delayed standbys and a second "
+            "site need them too. %s keeps its old data.",
+            order->name, node);
+    if (backup->given[BACKUP_CHECK] != NULL)
+        return code;
+    return replaces ? replace(backup, node, swapped)
+                    : restore_beside(backup, node);
+}
+
+int backup_discard(struct backup *backup)
+{
+    struct order *order = &backup->order;
+    struct record record;
+    int code = read_record(backup, &record);
+
+    if (code != COMMAND_GOOD || backup->given[BACKUP_CHECK] != NULL)
+        return code;
+    if (order_hold(order) != COMMAND_GOOD)
+        return COMMAND_UNSAFE;
+    if (order->resumes) {
+        text_plain("Giving up the replacement, and starting %s. If %s already "
+                   "has the restored data, hotwarm status says how to choose.",
+                   order->name, order_noted(order, "node"));
+        code = set_role(order, NULL) || order_finish(order);
+    }
+    TREE_EACH (member, backup->group.tree, "members") {
+        const char *node = tree_get_text(member, "node");
+
+        if (rank(backup, &record, member) > 0 &&
+            ORDER_STEP(order, node, "backup-discard") != COMMAND_GOOD)
+            code = COMMAND_FAILED;
+    }
+    if (code == COMMAND_GOOD)
+        tree_text(backup->result, "summary",
+                  "no node that is online has a restored copy.");
+    return code;
+}

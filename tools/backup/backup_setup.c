@@ -1,0 +1,144 @@
+/* hotwarm backup setup: checks the repository on all nodes, and turns on the archive and the timer. */
+#include <stdio.h>
+#include <string.h>
+
+#include "tools/backup/backup.h"
+#include "tools/config/config_change.h"
+#include "tools/output/report.h"
+#include "tools/setup/setup_cib.h"
+
+struct plan {
+    char archive[2 * BACKUP_TEXT_BYTES];
+    const char *settings[4];
+    json_t *changes; /* of the parameters */
+};
+
+/* Without a given value, a parameter that is set stays as it is. */
+static void choose(struct order *order, struct plan *plan, const char *name,
+                   const char *given, const char *fallback)
+{
+    const char *old = cluster_parameter(order->resource, name);
+    const char *value = given != NULL ? given : *old != '\0' ? old : fallback;
+
+    if (strcmp(value, old) != 0)
+        tree_string(plan->changes, name, value);
+    json_object_update(order->parameters, plan->changes);
+}
+
+static int make_plan(struct backup *backup, struct plan *plan)
+{
+    struct order *order = &backup->order;
+    const char *const *given = backup->given;
+    struct buf nodes = {0};
+    char every[32];
+
+    if (ORDER_STEP(order, backup->primary, "backup-commands",
+                   given[BACKUP_REPOSITORY]) != COMMAND_GOOD)
+        return COMMAND_UNSAFE;
+    snprintf(plan->archive, sizeof plan->archive, "archive_command=%s",
+             backup_answer(backup, "archive"));
+    choose(order, plan, "restore_command", backup_answer(backup, "restore"),
+           "");
+    if (ORDER_STEP(order, backup->primary, "backup-probe", backup->token) !=
+        COMMAND_GOOD)
+        return COMMAND_UNSAFE;
+    buf_printf(&nodes, "%s", backup->primary);
+    TREE_EACH (instance, order->resource, "instances") {
+        if (!tree_is(instance, "node", backup->primary))
+            buf_printf(&nodes, " %s", tree_get_text(instance, "node"));
+    }
+    const int code =
+        ORDER_STEP(order, buf_text(&nodes), "backup-check", backup->token);
+
+    buf_free(&nodes);
+    snprintf(every, sizeof every, "%uh",
+             (unsigned)command_number(order->call, BACKUP_EVERY));
+    choose(order, plan, "backup_every",
+           given[BACKUP_EVERY] != NULL ? every : NULL, every);
+    choose(order, plan, "backup_hour", given[BACKUP_HOUR], "");
+    choose(order, plan, "backup_keep", given[BACKUP_KEEP],
+           backup_answer(backup, "keep"));
+    if (strcmp(backup_answer(backup, "archive_timeout"), "0") == 0 ||
+        *order_noted(order, "timeout") != '\0')
+        plan->settings[2] = "archive_timeout=5min";
+    ORDER_STEP(order, backup->primary, "backup-probe");
+    return code == COMMAND_GOOD ? code : COMMAND_UNSAFE;
+}
+
+/* Pacemaker may still go by an older agent's metadata: see restart_list.h. */
+static int set_parameters(const struct order *order, json_t *changes)
+{
+    json_t *steps = json_pack("[{sssssO}]", "kind", "parameters", "id",
+                              order->name, "values", changes);
+    struct setup_cib *cib = setup_cib_read();
+    char path[BACKUP_TEXT_BYTES];
+    int code = COMMAND_UNSAFE;
+
+    snprintf(
+        path, sizeof path,
+        "/cib/status//lrm_resource[@id='%s']/*[@operation!='stop'][@rc-code!=7]"
+        "[contains(@op-force-restart, ' restore_command ')]",
+        order->name);
+    if (cib == NULL)
+        command_error("Pacemaker does not answer; type the command again");
+    else if (tree_has(changes, "restore_command") && setup_cib_has(cib, path))
+        command_error("an older hotwarm has started the servers; type hotwarm "
+                      "restart %s, and then this command again",
+                      order->name);
+    else
+        code = setup_cib_apply(cib, steps);
+    if (cib != NULL)
+        setup_cib_free(cib);
+    json_decref(steps);
+    return code;
+}
+
+static int apply(struct backup *backup, const struct plan *plan)
+{
+    struct order *order = &backup->order;
+
+    if (ORDER_STEP(order, backup->primary, "backup-create") ||
+        order_note(order, "timeout", plan->settings[2] != NULL ? "1" : "") ||
+        backup_begin(backup))
+        return COMMAND_FAILED;
+    int code = config_change_settings(order, plan->settings, false);
+
+    if (code == COMMAND_GOOD && json_object_size(plan->changes) > 0)
+        code = set_parameters(order, plan->changes);
+    /* Only settings that differ between the nodes need keep other commands out. */
+    if (*order_noted(order, "config-id") == '\0' &&
+        order_finish(order) != COMMAND_GOOD)
+        return COMMAND_FAILED;
+    if (code != COMMAND_GOOD)
+        return code;
+    if (backup_await_primary(backup) || backup_run(backup, "first"))
+        return COMMAND_FAILED;
+    backup_take(backup, "label");
+    tree_text(backup->result, "summary",
+              "%s archives its WAL, and has the backup %s (backup_every=%s). "
+              "%sNow try a restore:",
+              order->name, backup_answer(backup, "label"),
+              tree_get_text(order->parameters, "backup_every"),
+              tree_has(order->parameters, "site_nodes")
+                  ? "The other site needs its own setup once it is active. "
+                  : "");
+    tree_text(backup->result, "command", "hotwarm backup %s test", order->name);
+    return code;
+}
+
+int backup_setup(struct backup *backup)
+{
+    struct order *order = &backup->order;
+    const bool checks = backup->given[BACKUP_CHECK] != NULL;
+    struct plan plan = {.settings = {"archive_mode=on", plan.archive},
+                        .changes = json_object()};
+    int code = checks ? order_check(order) : order_hold(order);
+
+    if (code == COMMAND_GOOD)
+        code = make_plan(backup, &plan);
+    if (code == COMMAND_GOOD)
+        code = checks ? config_change_settings(order, plan.settings, true)
+                      : apply(backup, &plan);
+    json_decref(plan.changes);
+    return code;
+}
