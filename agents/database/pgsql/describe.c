@@ -7,6 +7,7 @@
 #include "agents/database/pgsql/backup.h"
 #include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/full_disk.h"
+#include "agents/database/pgsql/mode.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/session.h"
 #include "agents/database/pgsql/slot_list.h"
@@ -275,6 +276,12 @@ void pgsql_describe(void *context, struct details *details)
                    sizeof risk);
     details_add(details, "slot_risk", risk);
     add_unarchived(conn, details);
+    if (pgsql_mode_delay_s(&session->paths) > 0 &&
+        !PGSQL_CONN_HOLDS(
+            conn,
+            "SELECT status = 'streaming' FROM pg_stat_get_wal_receiver()"))
+        details_add(details, "progress",
+                    "it receives no WAL until it has replayed its own");
     if (details->settings != NULL)
         add_settings(session, details->settings);
     renew_deadline(session);
