@@ -13,8 +13,9 @@ static void set_delay(bool on)
     static char list[16];
 
     snprintf(list, sizeof list, "%s=1h", late->server->name);
-    cluster.policy.delayed = cluster.policy.nofailover = cluster.policy.nosync =
-        on ? list : NULL;
+    cluster.policy.delayed = cluster.policy.nofailover = on ? list : NULL;
+    cluster.policy.nosync =
+        cluster.policy.strict ? NULL : cluster.policy.delayed;
 }
 
 static bool follows_late(void)
@@ -87,6 +88,12 @@ const char *delays_try(void)
     const char *broken = NULL;
 
     late = &cluster.nodes[primary == cluster.nodes];
+    if (cluster.policy.strict && servers_count == 2) {
+        set_delay(true);
+        cluster_steps(WHILE);
+        broken = cluster_serves() ? NULL
+                                  : "a delay stops the commits of sync_strict";
+    }
     if (cluster.policy.strict || model_chance(3) == 0)
         delay_only_copy(primary);
     else

@@ -419,7 +419,6 @@ static void mark_delayed(json_t *member, unsigned delay_s)
         return;
     tree_number(member, "delay_s", delay_s);
     tree_flag(member, "nofailover", true);
-    tree_flag(member, "nosync", true);
 }
 
 static void take_marks(const struct group *group, const char *mark)
@@ -782,8 +781,10 @@ void database_amend(struct group *group, const char *run_dir)
         struct place at = place_of(&view, member, member_at);
 
         tree_flag(member, "sound", false);
-        if (at.recorded != NULL)
+        if (at.recorded != NULL && at.recorded->delay_s > 0) {
             mark_delayed(member, at.recorded->delay_s);
+            tree_flag(member, "nosync", true);
+        }
         if (!runs(member))
             continue;
         tree_string(member, "health", health_state_name(at.health.state));

@@ -527,6 +527,26 @@ enum failover_result failover_report(struct failover *failover, bool ending,
     return rc == 0 ? result : FAILOVER_UNKNOWN;
 }
 
+/* Whether commits would go on without all nodes that are to be delayed. */
+static bool can_spare_delayed(const struct failover *failover,
+                              const struct record *record)
+{
+    const struct decision_policy *policy = &failover->policy;
+    unsigned others = 0;
+
+    if (!policy->strict || site_is_standby(record))
+        return true;
+    for (size_t i = 0; i < record->count; i++) {
+        const char *name = record->nodes[i].name;
+
+        others += state_of(record, &record->nodes[i]) == STATE_STANDBY &&
+                  members_is_awaited(policy, name) &&
+                  !node_list_has(policy->delayed, name) &&
+                  failover->is_online(failover->online_context, name);
+    }
+    return others >= policy->acks;
+}
+
 unsigned failover_delay_s(const struct failover *failover,
                           const struct record *record)
 {
@@ -534,9 +554,9 @@ unsigned failover_delay_s(const struct failover *failover,
     const unsigned given =
         node_list_delay_s(failover->policy.delayed, failover->self);
 
-    return given == 0 && failover->policy.keeps_delay && own != NULL
-               ? own->delay_s
-               : given;
+    if (own == NULL || own->delay_s == 0)
+        return given > 0 && can_spare_delayed(failover, record) ? given : 0;
+    return given == 0 && failover->policy.keeps_delay ? own->delay_s : given;
 }
 
 bool failover_relay_copies(const struct record *record)

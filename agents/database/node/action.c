@@ -201,7 +201,8 @@ static bool does_without_group(const struct ocf *ocf)
            strcmp(name, "demote") == 0 || strcmp(name, "stop") == 0;
 }
 
-/* A mistake must neither make a standby apply what it holds back, nor leave sync_strict without standbys. */
+/* A typing error must not make a standby apply what it holds back. With sync_strict, commits may need a
+ * standby until its delay begins. */
 static void read_marks(struct action *action)
 {
     const struct ocf *ocf = action->ocf;
@@ -210,21 +211,18 @@ static void read_marks(struct action *action)
                            ? ocf_text(ocf, DATABASE_DELAYED)
                            : "";
     char name[NODES_NAME_BYTES];
-    unsigned count = 0;
 
-    for (const char *rest = list; node_list_next(&rest, name, sizeof name);
-         count++)
+    for (const char *rest = list; node_list_next(&rest, name, sizeof name);)
         policy->keeps_delay |=
             nodes_look(&action->database.nodes, name, NULL) == NODES_ABSENT;
-    if (count > 0 && (!ocf_good(ocf, DATABASE_DELAYED) ||
-                      (policy->strict &&
-                       count + action->kind->acks(ocf) >= policy->expected))) {
+    if (*list != '\0' && !ocf_good(ocf, DATABASE_DELAYED)) {
         policy->keeps_delay = true;
         list = "";
     }
     policy->delayed = list;
     snprintf(action->nofailover, sizeof action->nofailover, "%s %s", list,
              ocf_text(ocf, DATABASE_NOFAILOVER));
+    list = policy->strict ? "" : list;
     snprintf(action->nosync, sizeof action->nosync, "%s%s%s", list,
              *list != '\0' ? " " : "", ocf_text(ocf, DATABASE_NOSYNC));
 }

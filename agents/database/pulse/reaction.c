@@ -127,7 +127,7 @@ static bool read_facts(struct episode *episode)
     if (!read_group(episode))
         return false;
     facts->self = episode->action.self;
-    facts->nofailover = ocf_text(ocf, DATABASE_NOFAILOVER);
+    facts->nofailover = episode->action.nofailover;
     facts->promoted = program.promoted;
     facts->has_role = role_is_held(ocf);
     facts->endures_disk =

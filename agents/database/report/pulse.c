@@ -28,9 +28,10 @@ static bool renew_parameters(const struct ocf *ocf)
     int rc;
 
     buf_printf(
-        &text, "%s\n%s\n%s\n%s", version_text,
+        &text, "%s\n%s\n%s\n%s\n%s", version_text,
         ocf_given(ocf, DATABASE_STALL) ? ocf_text(ocf, DATABASE_STALL) : "",
-        ocf_text(ocf, DATABASE_FAILOVER), ocf_text(ocf, DATABASE_NOFAILOVER));
+        ocf_text(ocf, DATABASE_FAILOVER), ocf_text(ocf, DATABASE_NOFAILOVER),
+        ocf_text(ocf, DATABASE_DELAYED));
     buf_u8(&text, 0);
     rc = callback_store(run_dir_path(ocf, "pulse.parameters", path), &text);
     buf_free(&text);

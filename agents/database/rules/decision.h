@@ -68,7 +68,7 @@ struct decision_policy {
     bool sends_backlog;   /* as in driver.h */
     /* Lists of nodes (node_list.h). leaving: Pacemaker is about to stop these standbys. */
     const char *nofailover, *nosync, *leaving;
-    const char *delayed; /* the first two have these nodes too */
+    const char *delayed; /* also in nofailover; unless strict, in nosync */
     bool keeps_delay;    /* that parameter has a mistake, so no delay ends */
     /* Those of `expected` that the record lacks, for people; "": not known. */
     char unreported[DECISION_WHY_BYTES / 2];
