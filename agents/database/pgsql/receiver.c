@@ -469,6 +469,12 @@ int pgsql_receiver_status(struct pgsql_session *session,
         route_check_source(session->database, address, status);
     pgsql_session_conninfo(session, status->source, session->database->self,
                            wanted);
+    /* The resident process of release 0.1.0 outlasts an upgrade, and would take this out again. */
+    static const char added[] = " tcp_user_timeout=5000";
+    char *at = strstr(wanted, added);
+
+    if (at != NULL && strstr(now.conninfo, added) == NULL)
+        memmove(at, at + strlen(added), strlen(at) - strlen(added) + 1);
     if (!status->refused && strcmp(now.conninfo, wanted) != 0) {
         status->stopped = true;
         snprintf(status->trouble, sizeof status->trouble,
