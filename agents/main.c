@@ -119,8 +119,7 @@ static int run(const struct ocf_agent *agent, int argc, char **argv)
     accepted_begin(&accepted, agent, action);
     started_begin(agent, action);
     code = ocf_main(agent, argc, argv, count_overdue, &call);
-    if (code == OCF_SUCCESS || strcmp(action, "start") != 0)
-        started_end(agent, action);
+    started_end(agent, action, code);
     code = first_monitor(action, accepted_end(&accepted, code));
     buf_free(&accepted.given);
     probe_history_note(action, code);

@@ -70,7 +70,7 @@ void accepted_begin(struct accepted *accepted, const struct ocf_agent *agent,
     list_values(agent, &given);
     known = callback_load(accepted->path, &kept);
     /* The check may start a program, so it is not repeated for the same values. */
-    if (!known || kept.len != given.len ||
+    if (!known || given.len == 0 || kept.len != given.len ||
         memcmp(kept.data, given.data, given.len) != 0)
         verdict = ocf_judge(agent, action, accepted->why);
     if (verdict == OCF_REFUSED)

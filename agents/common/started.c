@@ -10,6 +10,7 @@
 #include "agents/common/paths.h"
 #include "lib/buf.h"
 
+#define RESOURCE "OCF_RESOURCE_INSTANCE"
 #define PENDING "OCF_HOTWARM_PENDING"
 #define OUTDATED "OCF_HOTWARM_OUTDATED"
 
@@ -20,31 +21,26 @@ static const char *variable(const char *name)
     return value != NULL ? value : "";
 }
 
-/* False: the program does not run, and its file is removed. */
-static bool find_file(char path[PATH_MAX])
+static const char *find_file(char path[PATH_MAX])
 {
-    const char *resource = variable("OCF_RESOURCE_INSTANCE");
-    struct instance program = {.control = ""};
-
-    if (*resource == '\0' || strchr(resource, '/') != NULL)
-        return false;
-    snprintf(path, PATH_MAX, "%s/%s.started", paths_run_dir(), resource);
-    snprintf(program.lock, sizeof program.lock, "%s/%s/lock", paths_run_dir(),
-             resource);
-    if (instance_locked(&program))
-        return true;
-    unlink(path);
-    return false;
+    snprintf(path, PATH_MAX, "%s/%s.started", paths_run_dir(),
+             variable(RESOURCE));
+    return path;
 }
 
-void started_review(void)
+static bool runs(void)
 {
-    find_file((char[PATH_MAX]){0});
+    struct instance program = {.control = ""};
+
+    snprintf(program.lock, sizeof program.lock, "%s/%s/lock", paths_run_dir(),
+             variable(RESOURCE));
+    return instance_locked(&program);
 }
 
 static bool is_concerned(const struct ocf_agent *agent, const char *action)
 {
-    return ocf_defers_changes(agent) &&
+    return ocf_defers_changes(agent) && *variable(RESOURCE) != '\0' &&
+           strchr(variable(RESOURCE), '/') == NULL &&
            ocf_find_action(agent, action) != NULL &&
            strcmp(action, "validate-all") != 0;
 }
@@ -105,8 +101,12 @@ void started_begin(const struct ocf_agent *agent, const char *action)
     struct buf values = {0}, names = {0};
     char path[PATH_MAX];
 
-    if (!is_concerned(agent, action) || !find_file(path) ||
-        !callback_load(path, &values))
+    if (!is_concerned(agent, action))
+        return;
+    find_file(path);
+    if (strcmp(action, "start") == 0 && !runs())
+        unlink(path);
+    if (!callback_load(path, &values))
         values.len = 0;
     for (param = agent->params; param < end; param++) {
         if (!ocf_is_reloadable(param))
@@ -127,21 +127,39 @@ void started_begin(const struct ocf_agent *agent, const char *action)
     buf_free(&values);
 }
 
-void started_end(const struct ocf_agent *agent, const char *action)
+static void store(const struct ocf_param *params, size_t count)
 {
     char path[PATH_MAX], name[NAME_MAX];
     struct buf values = {0};
 
-    if (!is_concerned(agent, action) || !find_file(path) ||
-        access(path, F_OK) == 0)
-        return;
-    for (size_t i = 0; i < agent->param_count; i++) {
-        buf_printf(&values, "%s=%s", agent->params[i].name,
-                   given(&agent->params[i], name));
+    for (size_t i = 0; i < count; i++) {
+        buf_printf(&values, "%s=%s", params[i].name, given(&params[i], name));
         buf_u8(&values, 0);
     }
-    callback_store(path, &values);
+    callback_store(find_file(path), &values);
     buf_free(&values);
+}
+
+void started_note(const struct ocf *ocf)
+{
+    size_t count = 0;
+
+    while (ocf_param_at(ocf, count) != NULL)
+        count++;
+    if (*variable(RESOURCE) != '\0' && !runs())
+        store(ocf_param_at(ocf, 0), count);
+}
+
+void started_end(const struct ocf_agent *agent, const char *action, int code)
+{
+    char path[PATH_MAX];
+
+    if (!is_concerned(agent, action))
+        return;
+    if (strcmp(action, code == OCF_SUCCESS ? "stop" : "start") == 0)
+        unlink(find_file(path));
+    else if (access(find_file(path), F_OK) != 0 && runs())
+        store(agent->params, agent->param_count);
 }
 
 const char *started_pending(void)

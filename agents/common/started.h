@@ -14,19 +14,20 @@
  *   The result is in the environment, so that a callback.h has it too.
  *
  * INVARIANTS (tests/ocf/run-old-parameters)
- *   A pending change makes no action fail. The file, which may have passwords, ends with a stop.
+ *   A pending change makes no action fail. The file, which may have passwords, ends with a stop or a
+ *   failed start. It outlasts a restart within an action, during which other actions may begin.
  */
 #ifndef HOTWARM_AGENTS_COMMON_STARTED_H
 #define HOTWARM_AGENTS_COMMON_STARTED_H
 
 #include "lib/ocf.h"
 
-/* Before and after each action, but not after a failed start. The first may replace parameters in the environment. */
+/* Before and after each action. The first may replace parameters in the environment. */
 void started_begin(const struct ocf_agent *agent, const char *action);
-void started_end(const struct ocf_agent *agent, const char *action);
+void started_end(const struct ocf_agent *agent, const char *action, int code);
 
-/* Before the program is started: forgets the values of one that has stopped. */
-void started_review(void);
+/* Before program_start. */
+void started_note(const struct ocf *ocf);
 
 /* The names of the changed parameters, separated by spaces; or "". */
 const char *started_pending(void);

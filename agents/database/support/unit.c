@@ -63,7 +63,7 @@ int unit_start_program(const struct ocf *ocf, const struct program *program)
     ssize_t len;
     int code, fd;
 
-    started_review();
+    started_note(ocf);
     if (!find(ocf, &unit))
         return program_start(ocf, program);
     fd = open("/proc/self/oom_score_adj", O_RDWR | O_CLOEXEC);
