@@ -10,8 +10,12 @@
       loop: "{{ new_nodes }}"
       no_log: true
 
-    - name: Add the new nodes
-      ansible.builtin.command: pcs cluster node add {{ item }} --enable --start --wait
+    - name: Add the new nodes, one at a time
+      ansible.builtin.shell: |
+        set -e
+        pcs cluster node add {{ item | quote }} --enable --start --wait
+        # It refuses while a lost node has yet to be removed. The last task repeats it.
+        hotwarm nodes --timeout 86400 || test $? = 107
       loop: "{{ new_nodes }}"
 
     # Nodes that are online go last, each only when all others are ready. So the majority stays, also

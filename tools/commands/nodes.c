@@ -162,7 +162,7 @@ static void plan_departures(const struct plan *plan, const json_t *replicas)
     json_decref(cluster);
 }
 
-/* Not if Pacemaker would restart running replicas for it: see restart_list.h and probe_history.h. */
+/* Not if Pacemaker would restart running replicas for it: see restart_list.h. */
 static void set_voters(const struct plan *plan, const char *name,
                        uint64_t voters)
 {
@@ -171,8 +171,7 @@ static void set_voters(const struct plan *plan, const char *name,
     snprintf(
         path, sizeof path,
         "/cib/status//lrm_resource[@id='%s']/*[@operation!='stop'][@rc-code!=7]"
-        "[contains(@op-force-restart, ' expected_voters ') or @interval=0 and "
-        "not(@op-force-restart) and @call-id=../*[@op-force-restart]/@call-id]",
+        "[contains(@op-force-restart, ' expected_voters ')]",
         name);
     if (setup_cib_has(plan->cib, path))
         findings_add(plan->result, NODES_WOULD_RESTART, name);

@@ -207,6 +207,8 @@ static void check_replicas(const struct restart *restart,
         group_read_for_restart(&other, group->cluster, restart->call, resource);
         check_order(&other, restart->call, result);
         check_defects(&other, result);
+        if (!is_refused(result) && refuses_statements(restart->call))
+            move_check_statements(&other, result, true);
         group_free(&other);
     }
     if (!cluster_is_managed(group->cluster, group->resource))
