@@ -98,6 +98,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/report/settings.c agents/database/report/settings.h \
 	agents/database/support/disk.c agents/database/support/disk.h \
 	agents/database/driver.h \
+	agents/database/support/drill_step.c agents/database/support/drill_step.h \
 	agents/database/support/durable.c agents/database/support/durable.h \
 	agents/database/flow/failover.c agents/database/flow/failover.h \
 	agents/database/flow/failover_lease.c \

@@ -18,6 +18,7 @@
     F(setup)                                                                   \
     F(nodes)                                                                   \
     F(switchover)                                                              \
+    F(drill)                                                                   \
     F(site)                                                                    \
     F(config)                                                                  \
     F(restart)                                                                 \

@@ -23,6 +23,7 @@ libadmin_a_SOURCES = \
 	tools/commands/check.c \
 	tools/commands/confirm.c tools/commands/confirm.h \
 	tools/commands/database_status.c tools/commands/database_status.h \
+	tools/commands/drill.c \
 	tools/commands/explain.c \
 	tools/commands/force.c \
 	tools/commands/history.c \
@@ -176,6 +177,7 @@ dist_api_DATA = \
 	schemas/api/config.rng \
 	schemas/api/database.rng \
 	schemas/api/doctor.rng \
+	schemas/api/drill.rng \
 	schemas/api/explain.rng \
 	schemas/api/history.rng \
 	schemas/api/leave.rng \

@@ -322,6 +322,7 @@ struct database_kind {
     const struct handback_driver *handback; /* for hotwarm leave */
     /* Tables of steps (support/order_step.h), then NULL. May be NULL. */
     const struct order_step *const *orders;
+    const struct drill_driver *drill; /* support/drill_step.h */
 
     /* How to install the server, if no version of it is installed and no parameter names
      * its executable; else NULL. Such a node cannot have the database. Sets no reason. */

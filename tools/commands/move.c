@@ -33,7 +33,7 @@ static const int endings[] = {SIGINT, SIGTERM, SIGHUP};
 enum { ENDINGS = sizeof endings / sizeof endings[0] };
 
 /* They stay blocked: the process ends soon, and has to report the outcome of the move. */
-static void block_signals(void)
+void move_block_signals(void)
 {
     sigset_t set;
 
@@ -253,7 +253,7 @@ static bool settle_constrained(const struct call *call, const json_t *resource,
              tree_get_text(resource, "name"));
     if (!clear_failures(resource, timeout_s))
         return false;
-    block_signals();
+    move_block_signals();
     remove_earlier(id);
     hold(call, resource, node);
     int refused = constrain(id, resource, timeout_s, bans);

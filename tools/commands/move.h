@@ -34,5 +34,6 @@ int move_stop_once(const struct call *call, const json_t *resource,
 
 /* After either of them, those signals stay blocked: whether one has arrived. */
 bool move_is_interrupted(void);
+void move_block_signals(void);
 
 #endif

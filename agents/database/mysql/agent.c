@@ -20,6 +20,7 @@
 #include "agents/database/mysql/user.h"
 #include "agents/database/node/pooler.h"
 #include "agents/database/support/disk.h"
+#include "agents/database/support/drill_step.h"
 #include "agents/database/support/unit.h"
 #include "agents/database/support/unmanaged.h"
 #include "lib/version.h"
@@ -131,12 +132,13 @@ static int set_aside(void *context)
 }
 
 static const struct order_step *const orders[] = {mysql_reconfigure_steps,
-                                                  NULL};
+                                                  drill_steps, NULL};
 
 static const struct database_kind kind = {
     .driver = &mysql_driver,
     .handback = &mysql_handback,
     .orders = orders,
+    .drill = &mysql_drill,
     .missing_package = missing_package,
     .check = mysql_start_check,
     .port = port,

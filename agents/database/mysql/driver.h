@@ -21,5 +21,6 @@
 #include "agents/database/driver.h"
 
 extern const struct driver mysql_driver;
+extern const struct drill_driver mysql_drill;
 
 #endif

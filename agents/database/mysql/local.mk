@@ -28,6 +28,7 @@ driver_sources += \
 	agents/database/mysql/dialect.c agents/database/mysql/dialect.h \
 	agents/database/mysql/dialect_mariadb.c \
 	agents/database/mysql/dialect_mysql.c \
+	agents/database/mysql/drill.c \
 	agents/database/mysql/driver.c agents/database/mysql/driver.h \
 	agents/database/mysql/install.c agents/database/mysql/install.h \
 	agents/database/mysql/handback.c agents/database/mysql/handback.h \

@@ -29,6 +29,7 @@
 #include "agents/database/pgsql/start.h"
 #include "agents/database/pgsql/status.h"
 #include "agents/database/pgsql/upgrade.h"
+#include "agents/database/support/drill_step.h"
 #include "agents/database/support/last_error.h"
 #include "agents/database/support/unit.h"
 #include "agents/database/support/unmanaged.h"
@@ -219,6 +220,7 @@ static void name_unit(const struct ocf *ocf, struct unit *unit)
 
 static const struct order_step *const orders[] = {
     pgsql_reconfigure_steps,
+    drill_steps,
     pgsql_upgrade_steps,
     pgsql_backup_steps,
     NULL,
@@ -227,6 +229,7 @@ static const struct order_step *const orders[] = {
 static const struct database_kind kind = {.driver = &pgsql_driver,
                                           .handback = &pgsql_handback,
                                           .orders = orders,
+                                          .drill = &pgsql_drill,
                                           .missing_package = missing_package,
                                           .port = port,
                                           .check = check,

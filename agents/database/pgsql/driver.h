@@ -17,5 +17,6 @@
 #include "agents/database/driver.h"
 
 extern const struct driver pgsql_driver;
+extern const struct drill_driver pgsql_drill;
 
 #endif

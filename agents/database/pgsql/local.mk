@@ -28,6 +28,7 @@ driver_sources += \
 	agents/database/pgsql/copy.c agents/database/pgsql/copy.h \
 	agents/database/pgsql/demote.c agents/database/pgsql/demote.h \
 	agents/database/pgsql/describe.c agents/database/pgsql/describe.h \
+	agents/database/pgsql/drill.c \
 	agents/database/pgsql/driver.c agents/database/pgsql/driver.h \
 	agents/database/pgsql/follow.c agents/database/pgsql/follow.h \
 	agents/database/pgsql/full_disk.c agents/database/pgsql/full_disk.h \

@@ -22,6 +22,7 @@
 #include "agents/database/redis/session.h"
 #include "agents/database/redis/start.h"
 #include "agents/database/redis/status.h"
+#include "agents/database/support/drill_step.h"
 #include "agents/database/support/unit.h"
 #include "lib/version.h"
 
@@ -112,11 +113,12 @@ static const char *clash(const struct ocf *ocf, size_t *param)
 }
 
 static const struct order_step *const orders[] = {redis_reconfigure_steps,
-                                                  NULL};
+                                                  drill_steps, NULL};
 
 static const struct database_kind kind = {.driver = &redis_driver,
                                           .handback = &redis_handback,
                                           .orders = orders,
+                                          .drill = &redis_drill,
                                           .missing_package = missing_package,
                                           .port = port,
                                           .answers = redis_session_answers,

@@ -18,5 +18,6 @@
 #include "agents/database/driver.h"
 
 extern const struct driver redis_driver;
+extern const struct drill_driver redis_drill;
 
 #endif

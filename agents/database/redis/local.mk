@@ -11,6 +11,7 @@ driver_sources += \
 	agents/database/redis/conn.c agents/database/redis/conn.h \
 	agents/database/redis/copy.c agents/database/redis/copy.h \
 	agents/database/redis/describe.c agents/database/redis/describe.h \
+	agents/database/redis/drill.c \
 	agents/database/redis/driver.c agents/database/redis/driver.h \
 	agents/database/redis/endpoint.c agents/database/redis/endpoint.h \
 	agents/database/redis/handback.c agents/database/redis/handback.h \

@@ -16,6 +16,7 @@
  *   pulse.parameters  pulse          what that process was started with; until they change
  *   pulse.callback    pulse          all parameters; while it is being started
  *   pulse.login       pulse          a note: when an action last logged in; until the next
+ *   drill             drill_step     the client's journal; until the drill ends
  *   directories       disk_probe     where the server's data is; until that changes
  *   pooler            pooler         the parameters for its commands; until the next command
  *   leaving           leaving        standbys that are about to stop; at most a minute

@@ -1,0 +1,95 @@
+/* The client and the scratch data of hotwarm drill. */
+#include "agents/database/pgsql/param.h"
+#include "agents/database/pgsql/session.h"
+#include "agents/database/support/drill_step.h"
+
+/* Puts `escape` before itself and before `quote`. */
+static void add_quoted(struct buf *to, const char *lead, const char *text,
+                       char quote, char escape)
+{
+    buf_printf(to, "%s%c", lead, quote);
+    for (; *text != '\0'; text++)
+        buf_printf(to, "%.*s%c", *text == quote || *text == escape,
+                   (char[]){escape, 0}, *text);
+    buf_printf(to, "%c", quote);
+}
+
+static bool scratch(struct drill_link *link, enum drill_scratch what)
+{
+    struct pgsql_session *session = link->context;
+    const char *role = *link->user != '\0'
+                           ? link->user
+                           : ocf_text(session->ocf, PGSQL_REPUSER);
+    struct buf sql = {0};
+
+    if (!pgsql_session_find_paths(session))
+        return false;
+    struct pgsql_conn *conn =
+        pgsql_session_connect(session, link->database, link->why);
+    if (conn == NULL)
+        return false;
+    buf_printf(&sql, "DROP TABLE IF EXISTS " DRILL_TABLE
+                     "; DROP SCHEMA IF EXISTS " DRILL_NAME);
+    if (what == DRILL_CREATE)
+        add_quoted(&sql,
+                   "; CREATE SCHEMA " DRILL_NAME
+                   " CREATE TABLE writes (number int); GRANT USAGE ON "
+                   "SCHEMA " DRILL_NAME
+                   " TO PUBLIC; GRANT INSERT, SELECT ON " DRILL_TABLE " TO ",
+                   role, '"', '"');
+    if (what != DRILL_REMOVE &&
+        PGSQL_CONN_HOLDS(conn,
+                         "SELECT bool_or(puballtables) FROM pg_publication"))
+        drill_step_fail(link, "it publishes all tables: give --database");
+    else if (what != DRILL_CHECK &&
+             !pgsql_conn_query(conn, "%s", buf_text(&sql)))
+        drill_step_fail(link, pgsql_conn_error(conn));
+    pgsql_conn_close(conn);
+    buf_free(&sql);
+    return *link->why == '\0';
+}
+
+static bool open_conn(struct drill_link *link)
+{
+    struct pgsql_session *session = link->context;
+    const struct database_kind *kind = ocf_kind(session->ocf);
+    char own[PGSQL_SESSION_CONNINFO_BYTES] = "";
+    struct buf text = {0};
+
+    if (link->settings == NULL) {
+        if (!pgsql_session_find_paths(session))
+            return false;
+        if (*link->user == '\0') {
+            pgsql_session_conninfo(session, session->database->self, DRILL_NAME,
+                                   own);
+        } else {
+            add_quoted(&text, "user=", link->user, '\'', '\\');
+            add_quoted(&text, " password=", link->password, '\'', '\\');
+        }
+        /* With a copy's options, a commit would wait for no standby. */
+        buf_printf(&text, "%s options='' hostaddr='' port=%u", own,
+                   kind->port(session));
+        add_quoted(&text, " host=", link->host, '\'', '\\');
+        add_quoted(&text, " dbname=", link->database, '\'', '\\');
+        link->settings = buf_text(&text);
+    }
+    link->conn =
+        pgsql_libpq_open(link->settings, "false", session->paths.dir.uid,
+                         link->deadline_ms, link->why);
+    return link->conn != NULL;
+}
+
+static bool query(struct drill_link *link, unsigned number)
+{
+    char sql[128] = "SELECT string_agg(number::text, ' ') FROM " DRILL_TABLE;
+
+    if (number > 0)
+        snprintf(sql, sizeof sql, DRILL_INSERT " RETURNING ''", number);
+    pgsql_libpq_set_deadline(link->conn, link->deadline_ms);
+    const char *all = pgsql_libpq_value(link->conn, sql);
+    if (all != NULL)
+        buf_printf(&link->numbers, "%s", all);
+    return all != NULL || drill_step_fail(link, pgsql_libpq_error(link->conn));
+}
+
+const struct drill_driver pgsql_drill = {scratch, open_conn, query};

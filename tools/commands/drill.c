@@ -1,0 +1,446 @@
+/* hotwarm drill: causes a fault while a client writes (agents/database/support/drill_step.h).
+ * It stores no order: after a failed drill, that would block the commands that repair a database. */
+#include <errno.h>
+#include <fnmatch.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "tools/commands/confirm.h"
+#include "tools/commands/move.h"
+#include "tools/commands/move_check.h"
+#include "tools/commands/overview.h"
+#include "tools/facts/corosync.h"
+#include "tools/facts/failovers.h"
+#include "tools/facts/fencing.h"
+#include "tools/facts/lines.h"
+#include "tools/facts/run.h"
+#include "tools/order/order.h"
+#include "tools/output/findings.h"
+#include "tools/output/report.h"
+#include "tools/output/text.h"
+
+enum { CHECK, ADDRESS, LOGIN, DATABASE, TIMEOUT, OPTIONS };
+enum { PAUSE_MS = 500, STEP_S = 60, WORD_BYTES = 512 };
+
+static const struct usage_option options[OPTIONS] = {
+    [CHECK] = {.name = "check", .text = "Only shows what would happen."},
+    [ADDRESS] = {.name = "address",
+                 .value = "HOST",
+                 .text = "Writes there, not to the database's address."},
+    [LOGIN] = {.name = "login",
+               .value = "USER",
+               .text = "Writes as this user of PostgreSQL or Redis, with the "
+                       "password in $HOTWARM_PASSWORD."},
+    [DATABASE] = {.name = "database",
+                  .value = "DBNAME",
+                  .text = "PostgreSQL's database for the scratch table.",
+                  .fallback = "postgres"},
+    [TIMEOUT] = {.name = "timeout",
+                 .value = "SECONDS",
+                 .text = "How long to wait until the database is ok again.",
+                 .fallback = "900",
+                 .low = 1,
+                 .high = 7200},
+};
+
+struct drill {
+    const struct call *call;
+    struct order order;
+    json_t *result, *before; /* the latter is from look */
+    const char *from, *target;
+    uint64_t term;
+    char password[WORD_BYTES];
+};
+
+/* Counted from the fault; 0: not yet. */
+struct recovery {
+    uint64_t redundant_ms, ok_ms;
+};
+
+#define IS(drill, fault) tree_is((drill)->result, "fault", fault)
+#define FAIL(...) report_failure(false, __VA_ARGS__)
+#define RESULT(key) tree_get_text(drill->result, key)
+#define BEFORE(key) tree_get_text(drill->before, key)
+#define MISUSE(...) report_failure(COMMAND_USAGE, __VA_ARGS__)
+#define REFUSE(...) report_failure(COMMAND_UNSAFE, __VA_ARGS__)
+
+static int step(struct drill *drill, const char *nodes, const char *name)
+{
+    const char *const *given = drill->call->given;
+
+    return ORDER_STEP(
+        &drill->order, nodes, name, RESULT("address"),
+        given[LOGIN] != NULL ? given[LOGIN] : "", drill->password,
+        given[DATABASE] != NULL ? given[DATABASE] : options[DATABASE].fallback,
+        RULES_NUMBER(command_number(drill->call, TIMEOUT) + 2UL * STEP_S));
+}
+
+/* The database's tree (facts/group.h), with its state, its primary, its sound nodes, and its last failover. */
+static json_t *look(const struct drill *drill)
+{
+    json_t *cluster = cluster_read(), *tree = NULL;
+    const json_t *resource = cluster_resource(cluster, drill->order.name);
+    struct group group;
+
+    if (resource != NULL) {
+        group_read_resource(&group, cluster, drill->call, resource);
+        json_t *history = failovers_read(&group, drill->call);
+
+        overview_add_state(&group);
+        tree = json_incref(group.tree);
+        group_nodes(&group, "serves", tree, "primary");
+        group_nodes(&group, "sound", tree, "nodes");
+        json_object_set(tree, "failover",
+                        tree_item(history, "failovers",
+                                  tree_size(history, "failovers") - 1));
+        json_decref(history);
+        group_free(&group);
+    }
+    json_decref(cluster);
+    return tree;
+}
+
+static bool is_whole(const struct drill *drill, const json_t *now)
+{
+    return tree_is(now, "state", "ok") &&
+           tree_is(now, "nodes", BEFORE("nodes"));
+}
+
+/* ---- the plan ---- */
+
+/* A fenced node takes all of its resources with it. */
+static void note_unwell(const struct group *group, void *context)
+{
+    struct drill *drill = context;
+
+    overview_add_state(group);
+    if (!lines_has_word("ok disabled", tree_get_text(group->tree, "state")) &&
+        (IS(drill, "fence") || group->replicated))
+        tree_string(drill->before, "unwell", group->name);
+}
+
+/* The client avoids the target, because on its own node it would not test ARP. */
+static int choose_nodes(struct drill *drill, json_t *cluster)
+{
+    json_t *found = json_object();
+    struct group group;
+
+    group_read_resource(&group, cluster, drill->call, drill->order.resource);
+    TREE_EACH (member, drill->before, "members") {
+        const char *node = tree_get_text(member, "node");
+
+        if (!tree_get_flag(member, "sound") || tree_get_flag(member, "serves"))
+            continue;
+        const size_t errors = findings_count(found, SEVERITY_ERROR);
+        if (IS(drill, "switchover"))
+            move_check(&group, drill->call, found, node);
+        if (drill->target == NULL && !tree_get_flag(member, "nofailover") &&
+            findings_count(found, SEVERITY_ERROR) == errors)
+            drill->target = node;
+        if (drill->target != node || !tree_has(drill->result, "client"))
+            tree_string(drill->result, "client", node);
+    }
+    if (drill->target == NULL)
+        command_error("no standby can take over. %s",
+                      tree_get_text(tree_item(found, "findings", 0), "text"));
+    json_decref(found);
+    group_free(&group);
+    return drill->target != NULL ? COMMAND_GOOD : COMMAND_UNSAFE;
+}
+
+static int choose_address(struct drill *drill, const json_t *cluster)
+{
+    const char *address = drill->call->given[ADDRESS];
+    bool is_source = false; /* of connections from the node that has it */
+
+    TREE_EACH (other, cluster, "resources") {
+        if (address != NULL || !tree_is(other, "agent", "vip") ||
+            cluster_anchor(cluster, other) != drill->order.resource ||
+            !cluster_serves(cluster, other, drill->from))
+            continue;
+        address = cluster_parameter(other, "ip");
+        is_source = strchr(address, ':') != NULL ||
+                    strcmp(cluster_parameter(other, "cidr_netmask"), "32") == 0;
+    }
+    if (address == NULL)
+        return REFUSE("the database has no address; give --address");
+    if (is_source && tree_is(drill->before, "agent", "pgsql") &&
+        drill->call->given[LOGIN] == NULL)
+        return REFUSE("with the address %s, the drill needs --login", address);
+    tree_string(drill->result, "address", address);
+    return COMMAND_GOOD;
+}
+
+static int plan(struct drill *drill, json_t *cluster)
+{
+    const char *name = drill->order.name;
+    uint64_t spare;
+
+    drill->from = BEFORE("primary");
+    drill->term = tree_get_number(drill->before, "term");
+    group_each(cluster, drill->call, note_unwell, drill);
+    if (tree_get_flag(drill->before, "site_standby"))
+        return REFUSE("this site takes no writes; see hotwarm help site");
+    if (!tree_is(drill->before, "state", "ok"))
+        tree_string(drill->before, "unwell", name);
+    if (tree_has(drill->before, "unwell"))
+        return REFUSE("%s is not ok; see hotwarm status", BEFORE("unwell"));
+    if (IS(drill, "fence") &&
+        !(fencing_is_enabled(cluster) && fencing_has_means(cluster)))
+        return REFUSE("the cluster has no fencing; see hotwarm doctor");
+    if (IS(drill, "fence") && !(corosync_spare_votes(&spare) && spare > 0))
+        return REFUSE("without %s, the quorum could be lost", drill->from);
+    if (IS(drill, "fence") && tree_is(cluster, "local", drill->from))
+        return REFUSE("this node would be fenced; type the command on another");
+    if (order_check(&drill->order) != 0 || choose_nodes(drill, cluster) != 0 ||
+        choose_address(drill, cluster) != 0 ||
+        step(drill, drill->from, "drill-check") != 0)
+        return COMMAND_UNSAFE;
+    tree_string(drill->result, "from", drill->from);
+    text_plain("While a client on %s writes to %s, the drill %s %s. All "
+               "connections to %s will end.%s",
+               RESULT("client"), RESULT("address"),
+               IS(drill, "fence")
+                   ? "reboots, with all that runs there, the node"
+               : IS(drill, "crash") ? "kills the server on"
+                                    : "moves the primary to",
+               IS(drill, "switchover") ? drill->target : drill->from, name,
+               cluster_is_asynchronous(drill->order.resource) &&
+                       !IS(drill, "switchover")
+                   ? " Replication is asynchronous, so your applications can "
+                     "lose their last writes."
+                   : "");
+    return COMMAND_GOOD;
+}
+
+/* ---- the fault ---- */
+
+static int cause_fault(struct drill *drill)
+{
+    const uint64_t timeout_s = command_number(drill->call, TIMEOUT);
+    char *said;
+
+    if (IS(drill, "switchover"))
+        return move_resource(drill->call, drill->order.resource, drill->target,
+                             timeout_s);
+    if (IS(drill, "crash"))
+        return step(drill, drill->from, "drill-crash");
+    const int code = run_tool_with_errors(
+        (const char *[]){"stonith_admin", "--reboot", drill->from, NULL},
+        1000 * timeout_s, &said);
+    ocf_one_line(said, strlen(said));
+    if (code != 0)
+        command_error(
+            "%s was not fenced; see pcs stonith history. %s", drill->from,
+            code == RUN_TIMEOUT ? "Pacemaker may still do it." : said);
+    else
+        text_plain("%s is fenced. If it does not rejoin by itself, start it.",
+                   drill->from);
+    free(said);
+    return code;
+}
+
+/* In a process of its own, because redundancy may return before cause_fault does. */
+static void watch(const struct drill *drill, struct recovery *recovery)
+{
+    const uint64_t began_ms = ocf_now_ms(),
+                   limit_ms = 1000 * command_number(drill->call, TIMEOUT);
+
+    for (const pid_t command = getppid(); getppid() == command &&
+                                          recovery->ok_ms == 0 &&
+                                          ocf_now_ms() < began_ms + limit_ms;) {
+        poll(NULL, 0, PAUSE_MS);
+        json_t *now = look(drill);
+
+        if (tree_get_number(now, "term") > drill->term &&
+            tree_get_flag(now, "redundant") && recovery->redundant_ms == 0)
+            recovery->redundant_ms = ocf_now_ms() - began_ms;
+        if (recovery->redundant_ms > 0 && is_whole(drill, now))
+            recovery->ok_ms = ocf_now_ms() - began_ms;
+        json_decref(now);
+    }
+    _exit(0);
+}
+
+static bool survives_fault(struct drill *drill)
+{
+    struct recovery *recovery =
+        mmap(NULL, sizeof *recovery, PROT_READ | PROT_WRITE,
+             MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    const pid_t watcher = recovery != MAP_FAILED ? fork() : -1;
+    pid_t ended = 0;
+
+    if (watcher == 0)
+        watch(drill, recovery);
+    if (watcher < 0)
+        return FAIL("cannot fork: %s", strerror(errno));
+    text_plain("Causing the fault, and waiting until all nodes are back.");
+    const bool caused = cause_fault(drill) == 0;
+    while (caused && !move_is_interrupted() &&
+           (ended = waitpid(watcher, NULL, WNOHANG)) == 0)
+        poll(NULL, 0, PAUSE_MS);
+    if (ended == 0 && kill(watcher, SIGKILL) == 0)
+        waitpid(watcher, NULL, 0);
+    if (recovery->redundant_ms > 0)
+        tree_number(drill->result, "redundant_ms", recovery->redundant_ms);
+    if (recovery->ok_ms > 0)
+        tree_number(drill->result, "ok_ms", recovery->ok_ms);
+    else if (caused)
+        command_error("%s before the database was ok again; see hotwarm status",
+                      ended == 0 ? "interrupted" : "the time ran out");
+    return caused && recovery->ok_ms > 0;
+}
+
+static bool has_all_writes(struct drill *drill, const char *client)
+{
+    static const char *const keys[] = {"acknowledged", "gap_ms", "lost"};
+    const int code = step(drill, client, "drill-judge");
+    char *rest = drill->order.answers[0].output;
+
+    for (size_t i = 0; i < 3 && *rest != '\0'; i++)
+        tree_number(drill->result, keys[i], strtoull(rest, &rest, 10));
+    if (code != COMMAND_GOOD)
+        return FAIL("the client has failed, so lost writes were not counted");
+    return tree_get_number(drill->result, "lost") == 0 ||
+           FAIL("acknowledged writes were lost");
+}
+
+/* The question may have waited for long. */
+static bool is_as_planned(const struct drill *drill)
+{
+    json_t *now = look(drill);
+    const bool same =
+        is_whole(drill, now) && tree_get_number(now, "term") == drill->term;
+
+    json_decref(now);
+    return !move_is_interrupted() && (same || FAIL("the cluster has changed"));
+}
+
+static int perform(struct drill *drill)
+{
+    const char *client = RESULT("client");
+    int code = COMMAND_UNSAFE;
+
+    if (!confirm_name(drill->call, "resource", drill->order.name) ||
+        order_hold(&drill->order) != 0 || !is_as_planned(drill) ||
+        step(drill, BEFORE("nodes"), "drill-stop") != 0)
+        return code;
+    move_block_signals();
+    if (step(drill, drill->from, "drill-create") != 0 ||
+        step(drill, client, "drill-start") != 0) {
+        command_error("the client cannot write; see hotwarm help drill");
+    } else if (is_as_planned(drill)) {
+        const bool survived = survives_fault(drill);
+
+        code = has_all_writes(drill, client) && survived ? COMMAND_GOOD
+                                                         : COMMAND_FAILED;
+    }
+    json_t *now = look(drill);
+    if (code != COMMAND_UNSAFE && !tree_is(now, "primary", ""))
+        tree_string(drill->result, "to", tree_get_text(now, "primary"));
+    if (tree_get_number(json_object_get(now, "failover"), "seq") !=
+        tree_get_number(json_object_get(drill->before, "failover"), "seq"))
+        tree_copy(drill->result, now, "failover");
+    if (code == COMMAND_UNSAFE)
+        step(drill, client, "drill-stop");
+    if (step(drill, tree_get_text(now, "primary"), "drill-remove") != 0 &&
+        code != COMMAND_UNSAFE)
+        code = report_failure(COMMAND_FAILED,
+                              "hotwarm_drill is left until the next drill");
+    json_decref(now);
+    return code;
+}
+
+/* ---- the command ---- */
+
+static void print(const json_t *result)
+{
+    const char *to = tree_get_text(result, "to");
+
+    if (tree_has(result, "failover"))
+        text_table(json_object_get(result, "failover"), "phases", "PHASE:name",
+                   "AFTER MS:after_ms", "TOOK MS:took_ms", "OWNER:owner");
+    json_t *table = json_pack("[O]", result);
+    putchar('\n');
+    if (tree_has(result, "gap_ms"))
+        text_table(table, NULL, "MS WITHOUT WRITES:gap_ms",
+                   "WRITES:acknowledged", "LOST:lost",
+                   "REDUNDANT AFTER MS:redundant_ms", "OK AFTER MS:ok_ms");
+    json_decref(table);
+    if (*to != '\0' && tree_is(result, "client", to))
+        text_plain("The client ran on the new primary, so ARP was not tested.");
+    if (*to != '\0')
+        text_plain("The primary is %s.", to);
+    text_plain("Result: %s", tree_get_text(result, "verdict"));
+}
+
+static int run_in(json_t *cluster, const struct call *call)
+{
+    const char *const *given = call->given, *word = getenv("HOTWARM_PASSWORD");
+    struct drill drill = {.call = call};
+    const json_t *resource;
+    int code = cluster_find_resource(cluster, call->words[0], &resource);
+
+    if (code != COMMAND_GOOD)
+        return code;
+    if (given[LOGIN] != NULL && tree_is(resource, "agent", "mysql"))
+        return MISUSE("--login is for PostgreSQL and Redis");
+    if (given[DATABASE] != NULL &&
+        (given[LOGIN] == NULL || !tree_is(resource, "agent", "pgsql")))
+        return MISUSE("--database is for PostgreSQL, with --login");
+    if (given[LOGIN] == NULL) /* the prefix is for MySQL's password policies */
+        order_wire_new_id(stpcpy(drill.password, "DRill-+47"));
+    else if (word != NULL)
+        snprintf(drill.password, sizeof drill.password, "%s", word);
+    if ((code = order_open(&drill.order, call, cluster, resource, "drill")) ==
+        0) {
+        drill.order.timeout_s = STEP_S;
+        drill.result = json_pack("{ssss}", "name", drill.order.name, "fault",
+                                 call->words[1]);
+        drill.before = look(&drill);
+        if ((code = plan(&drill, cluster)) == 0 && given[CHECK] == NULL)
+            code = perform(&drill);
+        tree_string(drill.result, "verdict",
+                    code == COMMAND_FAILED ? "failed"
+                    : code != COMMAND_GOOD ? "refused"
+                    : given[CHECK] != NULL ? "possible"
+                                           : "passed");
+        report_result("drill", drill.result, print);
+    }
+    json_decref(drill.before);
+    order_close(&drill.order);
+    return code;
+}
+
+static int drill_run(const struct call *call)
+{
+    if (fnmatch("@(switchover|crash|fence)", call->words[1], FNM_EXTMATCH) != 0)
+        return MISUSE("the fault must be switchover, crash or fence");
+    for (size_t i = ADDRESS; i <= DATABASE; i++) {
+        const char *word = call->given[i];
+        if (word != NULL && (*word == '\0' || strlen(word) >= WORD_BYTES))
+            return MISUSE("--%s is empty or too long", options[i].name);
+    }
+    setlinebuf(stdout);
+    if (geteuid() != 0)
+        return report_failure(COMMAND_NOT_ALLOWED, "type this command as root");
+    return cluster_run(call, run_in);
+}
+
+const struct command command_drill = {
+    .name = "drill",
+    .words = "RESOURCE FAULT",
+    .summary = "Causes a database's failover, and measures it as a client.",
+    .details = "FAULT is switchover, crash (kills the primary's server) or "
+               "fence (reboots its node). The database must be ok. The drill "
+               "passes if no write is lost, and all nodes return.\n\n"
+               "Exit status 1: failed. 107: refused, and no fault was caused.",
+    .options = options,
+    .option_count = OPTIONS,
+    .run = drill_run,
+};
