@@ -2,42 +2,59 @@
 #include <string.h>
 
 #include "lib/buf.h"
-#include "tools/command.h"
+#include "tools/help.h"
 
-#define COMMANDS(F)                                                            \
-    /* read-only */                                                            \
-    F(status)                                                                  \
-    F(explain)                                                                 \
-    F(check)                                                                   \
-    F(verify)                                                                  \
-    F(history)                                                                 \
-    F(doctor)                                                                  \
-    F(availability)                                                            \
-    F(metrics)                                                                 \
-    /* changing */                                                             \
-    F(setup)                                                                   \
-    F(nodes)                                                                   \
-    F(switchover)                                                              \
-    F(drill)                                                                   \
-    F(site)                                                                    \
-    F(config)                                                                  \
-    F(restart)                                                                 \
-    F(upgrade)                                                                 \
-    F(backup)                                                                  \
-    F(adopt)                                                                   \
-    F(reinit)                                                                  \
-    F(leave)                                                                   \
-    F(acknowledge)                                                             \
-    F(force)                                                                   \
-    F(reset)                                                                   \
-    F(remove_voter)                                                            \
-    F(snapshot)                                                                \
-    F(restore)
-#define DECLARE(name) extern const struct command command_##name;
-#define ADDRESS(name) &command_##name,
+/* F(command, the words of an example) */
+#define COMMANDS(PART, TASK, F)                                                \
+    PART("Databases")                                                          \
+    TASK("Create or remove")                                                   \
+    F(setup, "pgsql --address 10.0.0.20 --fast")                               \
+    F(nodes, "--check")                                                        \
+    F(leave, "db --check")                                                     \
+    TASK("Inspect")                                                            \
+    F(status, "db")                                                            \
+    F(explain, "db node2")                                                     \
+    F(history, "db --last 3")                                                  \
+    F(verify, "db")                                                            \
+    TASK("Maintain")                                                           \
+    F(config, "db set work_mem=8MB")                                           \
+    F(restart, "db")                                                           \
+    F(upgrade, "db --to 18 --check")                                           \
+    F(backup, "db run")                                                        \
+    TASK("Move the primary")                                                   \
+    F(switchover, "db node2")                                                  \
+    F(site, "move db --check")                                                 \
+    F(drill, "db crash --check")                                               \
+    TASK("Repair")                                                             \
+    F(reinit, "db node3")                                                      \
+    F(adopt, "db node1")                                                       \
+    F(acknowledge, "db orders_slot")                                           \
+    PART("The cluster")                                                        \
+    TASK("Find problems")                                                      \
+    F(doctor, "--output-as=json")                                              \
+    TASK("Before a reboot")                                                    \
+    F(check, "node2")                                                          \
+    TASK("Monitor and plan")                                                   \
+    F(metrics, "--listen 127.0.0.1:9464")                                      \
+    F(availability, "db")                                                      \
+    PART("Replica groups")                                                     \
+    TASK("Back up")                                                            \
+    F(snapshot, "ledger /var/backups/ledger.backup")                           \
+    F(restore, "ledger /var/backups/ledger.backup --check")                    \
+    TASK("After losing nodes")                                                 \
+    F(remove_voter, "ledger node3")                                            \
+    F(force, "ledger")                                                         \
+    F(reset, "ledger")
+#define SKIP(title)
+#define DECLARE(name, words) extern const struct command command_##name;
+#define ADDRESS(name, words) &command_##name,
+#define PART_ROW(title) {.part = (title)},
+#define TASK_ROW(title) {.task = (title)},
+#define ROW(name, words) {.command = &command_##name, .example = (words)},
 
-COMMANDS(DECLARE)
-const struct command *const commands[] = {COMMANDS(ADDRESS) NULL};
+COMMANDS(SKIP, SKIP, DECLARE)
+const struct command *const commands[] = {COMMANDS(SKIP, SKIP, ADDRESS) NULL};
+const struct help_row help_rows[] = {COMMANDS(PART_ROW, TASK_ROW, ROW){0}};
 
 const struct command *command_named(const char *name)
 {

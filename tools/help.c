@@ -109,18 +109,16 @@ static void page_heading(struct page *page, const char *text)
     page_add(page, &(struct usage_option){.text = text}, 1);
 }
 
-static void page_command(struct page *page, const struct command *command,
-                         bool whole)
+static void page_command(struct page *page, const struct command *command)
 {
     struct usage_option row = {.name = command->name,
                                .value = command->words,
                                .text = command->summary,
-                               .details = whole ? command->details : NULL,
+                               .details = command->details,
                                .command = true};
 
     page_add(page, &row, 1);
-    if (whole)
-        page_add(page, command->options, command->option_count);
+    page_add(page, command->options, command->option_count);
 }
 
 static void page_options(struct page *page)
@@ -129,28 +127,50 @@ static void page_options(struct page *page)
     page_add(page, help_options, HELP_OPTIONS);
 }
 
+static void print_overview(void)
+{
+    printf("usage: hotwarm COMMAND [WORD...] [OPTION...]");
+    for (const struct help_row *row = help_rows;; row++) {
+        if (row->part != NULL)
+            printf("\n\n%s:", row->part);
+        else if (row->task != NULL)
+            printf("\n    %-20s", row->task);
+        else if (row->command != NULL)
+            printf("%s %s", row[-1].command != NULL ? "," : "",
+                   row->command->name);
+        else
+            break;
+    }
+    puts("\n\nType them as root, on any node. For scripts, add "
+         "--output-as=json or xml.\n"
+         "hotwarm help COMMAND explains one, with an example and its options.\n"
+         "See also hotwarm --version, and man hotwarm.");
+}
+
 void help_print(const struct command *command)
 {
+    const struct help_row *row = help_rows;
     struct page page;
     char synopsis[128], description[8192];
 
-    page_begin(&page);
     if (command == NULL) {
-        page_heading(&page, "Commands");
-        for (size_t i = 0; commands[i] != NULL; i++)
-            page_command(&page, commands[i], false);
-    } else {
-        bool words = command->words != NULL;
-        snprintf(synopsis, sizeof synopsis, "%s%s%s [OPTION...]", command->name,
-                 words ? " " : "", words ? command->words : "");
-        snprintf(description, sizeof description, "%s\n\n%s", command->summary,
-                 command->details);
-        page.usage.synopsis = synopsis;
-        page.usage.description = description;
-        if (command->option_count > 0)
-            page_heading(&page, "Options");
-        page_add(&page, command->options, command->option_count);
+        print_overview();
+        return;
     }
+    while (row->command != command)
+        row++;
+    bool words = command->words != NULL;
+    snprintf(synopsis, sizeof synopsis, "%s%s%s [OPTION...]", command->name,
+             words ? " " : "", words ? command->words : "");
+    snprintf(description, sizeof description,
+             "%s\n\nExample:\n\n    hotwarm %s %s\n\n%s", command->summary,
+             command->name, row->example, command->details);
+    page_begin(&page);
+    page.usage.synopsis = synopsis;
+    page.usage.description = description;
+    if (command->option_count > 0)
+        page_heading(&page, "Options");
+    page_add(&page, command->options, command->option_count);
     page_options(&page);
     usage_help(&page.usage, stdout);
 }
@@ -163,7 +183,7 @@ void help_manual(void)
     page.usage.ending = NOTES;
     for (size_t i = 0; commands[i] != NULL; i++) {
         page_heading(&page, commands[i]->name);
-        page_command(&page, commands[i], true);
+        page_command(&page, commands[i]);
     }
     page_options(&page);
     usage_manual(&page.usage, stdout);

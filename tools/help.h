@@ -31,4 +31,12 @@ void help_print(const struct command *command);
 /* hotwarm(8). */
 void help_manual(void);
 
+/* The overview, from commands.c. A row has a part, a task or a command; the last has none. */
+struct help_row {
+    const char *part, *task;
+    const struct command *command;
+    const char *example; /* the words after its name */
+};
+extern const struct help_row help_rows[];
+
 #endif
