@@ -128,7 +128,9 @@ static const json_t *successor_of(const struct group *group)
     TREE_EACH (member, group->tree, "members") {
         if (!tree_get_flag(member, "sound") || tree_get_flag(member, "serves"))
             continue;
-        if (best == NULL || tree_is(member, "node", preferred) ||
+        if (best == NULL ||
+            (tree_is(member, "node", preferred) &&
+             !tree_get_flag(member, "nofailover")) ||
             (tree_has(best, "rule") && !tree_has(member, "rule")))
             best = member;
     }
