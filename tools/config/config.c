@@ -193,13 +193,19 @@ static int copy(struct config_change *change)
 
 static int resume(struct config_change *change)
 {
+    const char *node = order_noted(change->order, CONFIG_COPY);
+
     if (!change->order->resumes)
         return report_failure(COMMAND_NO_SUCH,
                               "no hotwarm config of %s is unfinished",
                               change->order->name);
     if (strcmp(change->order->call->words[1], "undo") != 0)
-        return config_change_run(change);
-    return change->only_checks ? COMMAND_GOOD : config_change_undo(change);
+        return *node != '\0' ? config_change_copy(change, node)
+                             : config_change_run(change);
+    if (change->only_checks)
+        return COMMAND_GOOD;
+    return *node != '\0' ? config_change_undo_copy(change)
+                         : config_change_undo(change);
 }
 
 /* ---- the command ---- */
@@ -291,7 +297,7 @@ static void take_over(struct order *order)
 {
     order->resumes =
         unfinished_parse(order->resource, order->stored, order->notes) &&
-        *order_noted(order, "config-id") != '\0';
+        (order->resumes || *order_noted(order, "config-id") != '\0');
     tree_string(order->notes, "kind", order->kind);
     tree_text(order->notes, "command", "hotwarm config %s undo", order->name);
 }

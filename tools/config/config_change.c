@@ -64,7 +64,7 @@ int config_change_find_nodes(struct config_change *change)
                     ? lines_has_word(order_noted(order, "config-nodes"), node)
                     : tree_has(member, "health"))
                 count++, buf_printf(&change->nodes, "%s ", node);
-            else if (is_missed(&group, member))
+            else if (!IS(change, CONFIG_COPY) && is_missed(&group, member))
                 missed = node;
         }
     }
@@ -444,7 +444,7 @@ int config_change_run(struct config_change *change)
 
     if (code != COMMAND_GOOD)
         return code;
-    if (resumes && !recall(change))
+    if (IS(change, CONFIG_COPY) || (resumes && !recall(change)))
         return report_failure(COMMAND_UNSAFE,
                               "another change is unfinished; first type: %s",
                               order_noted(order, "command"));
@@ -464,31 +464,82 @@ int config_change_run(struct config_change *change)
     return code == COMMAND_GOOD ? roll_out(change) : code;
 }
 
-static int copy_file(struct config_change *change, const char *node,
-                     const char *verb)
+/* ---- a copy ---- */
+
+/* As verbs of the steps. */
+static const char *const *copied_files(const struct order *order)
+{
+    static const char *const verbs[] = {"load", "settings", NULL};
+
+    return tree_is(order->resource, "agent", "pgsql") ? verbs : verbs + 1;
+}
+
+/* Unless it `writes`, it checks them, and notes the node's own files. A repetition has those already. */
+static int copy_files(struct config_change *change, const char *node,
+                      bool writes)
 {
     struct order *order = change->order;
-    int code = ORDER_STEP(order, change->primary, "config-read", "", verb);
 
-    if (code == COMMAND_GOOD)
-        code = ORDER_STEP(order, node, "config-copy",
-                          change->only_checks ? "" : "write", verb,
-                          order->answers[0].output);
-    if (code == COMMAND_GOOD)
-        take_difference(change, 0);
-    return code;
+    for (const char *const *verb = copied_files(order); *verb != NULL; verb++) {
+        if (ORDER_STEP(order, change->primary, "config-read", "", *verb) ||
+            ORDER_STEP(order, node, "config-copy", writes ? "write" : "", *verb,
+                       order->answers[0].output))
+            return COMMAND_FAILED;
+        if (writes || change->only_checks)
+            take_difference(change, 0);
+        if (writes || order->resumes)
+            continue;
+        if (ORDER_STEP(order, node, "config-read", "", *verb))
+            return COMMAND_FAILED;
+        prepare_note(order, OF("old", *verb), order->answers[0].output);
+    }
+    return COMMAND_GOOD;
+}
+
+int config_change_undo_copy(struct config_change *change)
+{
+    struct order *order = change->order;
+    const char *node = order_noted(order, CONFIG_COPY);
+    const int code = order_hold(order);
+
+    json_array_clear(tree_list(change->result, "notes"));
+    tree_string(change->result, "verdict", "unfinished");
+    if (code != COMMAND_GOOD)
+        return code;
+    if (change->running_only && !cluster_node_is_up(order->cluster, node)) {
+        cluster_note(change->result,
+                     "%s is left out, and may have the copied files.", node);
+        return end(change, "undone");
+    }
+    text_plain("Putting the old files back on %s.", node);
+    for (const char *const *verb = copied_files(order); *verb != NULL; verb++) {
+        if (ORDER_STEP(order, node, "config-copy", "back", *verb,
+                       order_noted(order, OF("old", *verb))))
+            return report_failure(
+                COMMAND_FAILED,
+                "if %s stays offline, add --running-only to undo", node);
+    }
+    if (change->no_restart || !is_idle(order, node, true) ||
+        restart_standby(order->call, order->resource, node) != COMMAND_GOOD)
+        cluster_note(change->result,
+                     "The server on %s has not restarted with its old files.",
+                     node);
+    return end(change, "undone");
 }
 
 int config_change_copy(struct config_change *change, const char *node)
 {
     struct order *order = change->order;
+    char command[GROUP_KEY_BYTES];
     int code = change->only_checks ? order_check(order) : order_hold(order);
 
     json_array_clear(tree_list(change->result, "notes"));
     if (code != COMMAND_GOOD)
         return code;
+    if (order->resumes)
+        tree_string(change->result, "verdict", "unfinished");
     if (*change->primary == '\0' || strcmp(node, change->primary) == 0 ||
-        IS(change, ID))
+        (order->resumes && strcmp(node, order_noted(order, CONFIG_COPY)) != 0))
         return report_failure(
             COMMAND_UNSAFE,
             "a copy needs a primary on another node, and no unfinished change");
@@ -499,28 +550,25 @@ int config_change_copy(struct config_change *change, const char *node)
                               "%s is offline, a witness, or a standby whose "
                               "restart needs --without-redundancy",
                               node);
-    if (ORDER_STEP(order, node, "config-read", "", "settings") != COMMAND_GOOD)
+    if (copy_files(change, node, false) != COMMAND_GOOD)
         return COMMAND_UNSAFE;
-    prepare_note(order, "old", order->answers[0].output);
-    if ((code = copy_file(change, node, "settings")) == COMMAND_FAILED)
-        return COMMAND_UNSAFE;
-    if (code == COMMAND_GOOD && tree_is(order->resource, "agent", "pgsql"))
-        code = copy_file(change, node, "load");
-    if (code == COMMAND_GOOD && !change->only_checks && !change->no_restart &&
-        (restart_standby(order->call, order->resource, node) != COMMAND_GOOD ||
-         ORDER_STEP(order, node, "config-confirm", "", "settings") !=
-             COMMAND_GOOD)) {
-        code = report_failure(COMMAND_FAILED,
-                              "putting the old settings back on %s", node);
-        json_array_clear(tree_list(change->result, "notes"));
-        if (ORDER_STEP(order, node, "config-copy", "write", "settings",
-                       order_noted(order, "old")) == COMMAND_GOOD &&
-            is_idle(order, node, false))
-            restart_standby(order->call, order->resource, node);
-    }
-    tree_string(change->result, "verdict",
-                code == COMMAND_GOOD ? "done" : "failed");
-    return code;
+    if (!order->resumes)
+        prepare_note(order, CONFIG_COPY, node);
+    snprintf(command, sizeof command, "hotwarm config %s continue",
+             order->name);
+    if (change->only_checks ||
+        (code = order_begin(order, command)) != COMMAND_GOOD)
+        return code;
+    tree_string(change->result, "verdict", "unfinished");
+    if (copy_files(change, node, true) == COMMAND_GOOD &&
+        (change->no_restart ||
+         (restart_standby(order->call, order->resource, node) == COMMAND_GOOD &&
+          ORDER_STEP(order, node, "config-confirm", "", "settings") ==
+              COMMAND_GOOD)))
+        return end(change, "done");
+    if (!move_is_interrupted())
+        config_change_undo_copy(change);
+    return COMMAND_FAILED;
 }
 
 int config_change_settings(struct order *order, const char *const *settings,

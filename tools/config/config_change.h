@@ -39,8 +39,10 @@ int config_change_step(struct config_change *change, const char *nodes,
 int config_change_run(struct config_change *change);
 int config_change_undo(struct config_change *change);
 
-/* Gives a standby the primary's files. */
+/* Gives a standby the primary's files. Until that ends, this note names it, and others have its old files. */
+#define CONFIG_COPY "config-copy"
 int config_change_copy(struct config_change *change, const char *node);
+int config_change_undo_copy(struct config_change *change);
 
 /* For another command's order: does what `hotwarm config set` does. `settings` has NAME=VALUE, or NAME
  * for a reset, and ends with NULL. Unless it `only_checks`, the order must have begun. */

@@ -79,13 +79,19 @@ __attribute__((noreturn)) static void end(struct job *job, int code,
     _exit(0);
 }
 
+static bool mark_busy(struct job *job)
+{
+    job->store.deadline_ms = ocf_now_ms() + GROUP_MS;
+    return GROUP_QUERY(&job->store, "SET", job->busy, "1", "EX", "10") != NULL;
+}
+
 /* False: the time is over. */
 static bool keep_waiting(struct job *job, const char *text)
 {
     if (ocf_now_ms() >= job->beat_ms) {
         ANSWER(job, "working", RULES_NUMBER(job->beat_ms), text);
         if (*job->busy != '\0')
-            GROUP_ASK(&job->store, "SET", job->busy, "1", "EX", "10");
+            mark_busy(job);
         job->beat_ms = ocf_now_ms() + BEAT_MS;
     }
     poll(NULL, 0, PAUSE_MS);
@@ -107,12 +113,15 @@ static void await_turn(struct job *job, const char *holder)
         if (!keep_waiting(job, "waiting for a step of an earlier command"))
             end(job, 1, "a step of an earlier command does not end", "");
     }
-    do
-        job->store.deadline_ms = ocf_now_ms() + GROUP_MS;
-    while (GROUP_QUERY(&job->store, "GET",
-                       GROUP_KEY(&job->store, ORDER_HOLDER_KEY, NULL)) ==
-               NULL &&
-           keep_waiting(job, ""));
+    record_store_key(job->busy, ORDER_BUSY_KEY, job->store.resource,
+                     getenv("OCF_RESKEY_CRM_meta_on_node"));
+    /* In this order, so that the next holder sees the mark, or this step sees that holder. */
+    while (!mark_busy(job) ||
+           GROUP_ASK(&job->store, "GET",
+                     GROUP_KEY(&job->store, ORDER_HOLDER_KEY, NULL)) == NULL) {
+        if (!keep_waiting(job, ""))
+            end(job, 1, "the replica group does not answer", "");
+    }
     if (strncmp(record_store_text(job->store.reply), holder,
                 ORDER_ID_BYTES - 1) != 0 ||
         (pread(lock, last, sizeof last - 1, 0) > 0 &&
@@ -121,8 +130,6 @@ static void await_turn(struct job *job, const char *holder)
         end(job, 1, "the command has lost contact with the replica group", "");
     if (pwrite(lock, holder, strlen(holder), 0) < 0)
         end(job, 1, strerror(errno), "");
-    record_store_key(job->busy, ORDER_BUSY_KEY, job->store.resource,
-                     getenv("OCF_RESKEY_CRM_meta_on_node"));
 }
 
 static const char *last_line(int file, char text[LINE_BYTES])

@@ -114,31 +114,40 @@ static int query_cib(const struct order *order, const char *rest, char **xml)
         RUN_ASK_MS, xml);
 }
 
-/* False: an earlier command has changed the parameters, as leave does too. */
-static bool await_earlier(struct order *order)
+static int report_overtaken(const struct order *order)
+{
+    return report_failure(
+        COMMAND_UNSAFE,
+        "another command has changed %s meanwhile; repeat this one",
+        order->name);
+}
+
+/* An earlier command may also have changed the parameters, as leave does. */
+static int await_earlier(struct order *order)
 {
     const char *pattern = GROUP_KEY(&order->store, ORDER_BUSY_KEY, "*");
     char *now;
 
-    for (bool first = true; INSIST(order, "KEYS", pattern) != NULL &&
-                            order->store.reply->elements > 0;
-         first = false) {
+    for (bool first = true;; first = false) {
+        if (INSIST(order, "KEYS", pattern) == NULL)
+            return COMMAND_UNDECIDED;
+        if (order->store.reply->elements == 0)
+            break;
         if (first)
             text_plain("Waiting for a step of an earlier command.");
         fflush(stdout);
         poll(NULL, 0, PAUSE_MS);
     }
     query_cib(order, "/instance_attributes", &now);
-    const bool same = strcmp(now, order->given) == 0;
+    order->waited = strcmp(now, order->given) == 0;
     free(now);
-    return same;
+    return order->waited ? COMMAND_GOOD : report_overtaken(order);
 }
 
 int order_hold(struct order *order)
 {
     const uint64_t until_ms = ocf_now_ms() + HOLD_MS + RENEW_MS;
     const pid_t command = getpid();
-    const bool first = order->renewer == 0;
     const char *stored;
     sigset_t ends, before;
 
@@ -162,12 +171,9 @@ int order_hold(struct order *order)
     sigprocmask(SIG_SETMASK, &before, NULL);
     if ((stored = INSIST(order, "GET", KEY(order, ORDER_KEY))) == NULL)
         return COMMAND_UNDECIDED;
-    if (strcmp(stored, order->stored) == 0 && (!first || await_earlier(order)))
-        return COMMAND_GOOD;
-    return report_failure(
-        COMMAND_UNSAFE,
-        "another command has changed %s meanwhile; repeat this one",
-        order->name);
+    if (strcmp(stored, order->stored) != 0)
+        return report_overtaken(order);
+    return order->waited ? COMMAND_GOOD : await_earlier(order);
 }
 
 /* ---- the notes ---- */

@@ -15,6 +15,7 @@
  * INVARIANTS (tests/tool/order)
  *   One command at a time changes a database. A node performs its steps one at a time.
  *   A step that has begun continues if the command is interrupted, so order_hold waits for it.
+ *   If its worker is killed too, only the steps on its own node wait for more than 10 s.
  *   A step that was lost does not begin after a later one.
  *
  * NOT HERE
@@ -64,7 +65,7 @@ struct order {
     char holder[ORDER_ID_BYTES];
     char *given; /* the resource's parameters at order_open, as XML */
     unsigned steps;
-    bool begun;
+    bool begun, waited;
     pid_t renewer;
 };
 

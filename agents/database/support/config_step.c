@@ -362,9 +362,10 @@ static int copy(struct job *job)
 
     printf("file\t%s\n", job->file.path);
     config_file_print_difference(before, *job->words);
-    if (!job->rules && (check_places(job, before, *job->words) != 0 ||
-                        check_places(job, *job->words, before) != 0 ||
-                        try_text(job, *job->words) != 0))
+    if (!job->rules && strcmp(job->id, "back") != 0 &&
+        (check_places(job, before, *job->words) != 0 ||
+         check_places(job, *job->words, before) != 0 ||
+         try_text(job, *job->words) != 0))
         return 1;
     if (*job->id == '\0' || strcmp(before, *job->words) == 0)
         return 0;

@@ -6,7 +6,7 @@
  *
  *      config-show      prints NAME, VALUE and PLACE with tabs between them
  *      config-read      prints the file; also without a server, as the next
- *      config-copy      prints how WORD differs from it, and replaces it unless ID is ""
+ *      config-copy      prints how WORD differs from it, and replaces it unless ID is "". "back": no checks
  *      config-check     tries an edited copy. Prints the lines file, -, +, note and restart
  *      config-keep      saves the file and the values in force, in STATE_DIR/RESOURCE.config
  *      config-apply     replaces the file, and changes what needs no restart

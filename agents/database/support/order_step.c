@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -64,6 +65,13 @@ static int dispatch(const struct order_call *call)
     return OCF_ERR_UNIMPLEMENTED;
 }
 
+/* The worker has set the alarm, in case it is killed. The step's programs do not have the lock. */
+static void end_group(int number)
+{
+    (void)number;
+    kill(getpgrp() == getpid() ? 0 : getpid(), SIGKILL);
+}
+
 int order_step_perform(struct order_call call)
 {
     struct argv words = {0};
@@ -72,6 +80,7 @@ int order_step_perform(struct order_call call)
     int code = OCF_ERR_ARGS;
 
     fcntl(ORDER_STEP_LOCK_FD, F_SETFD, FD_CLOEXEC);
+    signal(SIGALRM, end_group);
     while (getdelim(&word, &size, '\0', stdin) > 0)
         argv_add(&words, "%s", word);
     if (words.count > 0) {
