@@ -39,6 +39,13 @@ enum {
 
 enum { COMMAND_OPTIONS_MAX = 24, COMMAND_DIR_BYTES = 256 };
 
+/* The row of the usual --timeout in a table of options. */
+#define COMMAND_OPTION_TIMEOUT(help)                                           \
+    {                                                                          \
+        .name = "timeout", .value = "SECONDS", .text = (help),                 \
+        .fallback = "600", .low = 1, .high = 86400                             \
+    }
+
 /* All of it lives as long as the process. */
 struct call {
     const struct command *command;

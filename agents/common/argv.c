@@ -20,6 +20,12 @@ void argv_add(struct argv *argv, const char *format, ...)
     argv->words[++argv->count] = NULL;
 }
 
+void argv_add_all(struct argv *argv, const char *const *words)
+{
+    for (; *words != NULL; words++)
+        argv_add(argv, "%s", *words);
+}
+
 bool argv_add_text(struct argv *argv, const char *text)
 {
     wordexp_t words = {0};

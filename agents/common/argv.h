@@ -17,6 +17,11 @@ struct argv {
 void argv_add(struct argv *argv, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
+/* Adds each word as it is. A NULL ends them. */
+void argv_add_all(struct argv *argv, const char *const *words);
+#define ARGV_ADD(argv, ...)                                                    \
+    argv_add_all(argv, (const char *const[]){__VA_ARGS__, NULL})
+
 /* Splits `text` as a shell would. Returns false and adds nothing if that fails. */
 bool argv_add_text(struct argv *argv, const char *text);
 

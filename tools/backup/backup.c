@@ -1,7 +1,6 @@
 #include "tools/backup/backup.h"
 
 #include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "tools/output/report.h"
@@ -10,42 +9,13 @@ enum { PRIMARY_MS = 600000 };
 
 const char *backup_answer(const struct backup *backup, const char *name)
 {
-    static char value[BACKUP_TEXT_BYTES];
-    const char *at =
-        backup->order.count > 0 ? backup->order.answers[0].output : "";
-    const size_t len = strlen(name);
-
-    *value = '\0';
-    for (; *at != '\0'; at += strcspn(at, "\n"), at += *at == '\n') {
-        if (strncmp(at, name, len) == 0 && at[len] == ' ')
-            snprintf(value, sizeof value, "%.*s",
-                     (int)strcspn(at + len + 1, "\n"), at + len + 1);
-    }
-    return value;
+    return tree_get_text(backup->order.answers[0].values, name);
 }
 
 void backup_take(const struct backup *backup, const char *name)
 {
     if (*backup_answer(backup, name) != '\0')
         tree_string(backup->result, name, backup_answer(backup, name));
-}
-
-int backup_begin(struct backup *backup)
-{
-    const struct call *call = backup->order.call;
-    struct buf line = {0};
-
-    buf_printf(&line, "hotwarm backup %s %s", call->words[0], call->words[1]);
-    for (size_t i = 0; i < BACKUP_OPTIONS; i++) {
-        if (call->given[i] != NULL)
-            buf_printf(&line, " --%s", call->command->options[i].name);
-        if (call->given[i] != NULL && *call->given[i] != '\0')
-            buf_printf(&line, " '%s'", call->given[i]);
-    }
-    const int code = order_begin(&backup->order, buf_text(&line));
-
-    buf_free(&line);
-    return code;
 }
 
 int backup_await_primary(struct backup *backup)

@@ -38,14 +38,11 @@ struct backup {
     json_t *result;
 };
 
-/* The line "NAME VALUE" of the last step's first answer, or "". It lasts until the next call. */
+/* The line "NAME VALUE" of the last step's first answer, or "". It lasts until the next step. */
 const char *backup_answer(const struct backup *backup, const char *name);
 
 /* Puts that into the result. */
 void backup_take(const struct backup *backup, const char *name);
-
-/* order_begin, with this command's line. */
-int backup_begin(struct backup *backup);
 
 /* Waits until a node takes writes, and sets `primary`. */
 int backup_await_primary(struct backup *backup);

@@ -217,8 +217,8 @@ static int swap(struct backup *backup, const char *node)
         return code;
     text_plain("Stopping %s on all nodes.", order->name);
     if (order_note(order, "author", "") || order_note(order, "node", node) ||
-        order_note(order, "target", backup->target) || backup_begin(backup) ||
-        stop_all(order))
+        order_note(order, "target", backup->target) ||
+        order_begin_as_typed(order) || stop_all(order))
         return COMMAND_FAILED;
     code = ORDER_STEP(order, node, "backup-replace", backup->target);
     if (code == COMMAND_GOOD)
@@ -259,7 +259,7 @@ static int replace(struct backup *backup, const char *node, bool swapped)
 
     if (!confirm_name(order->call, "resource", order->call->words[0]))
         return COMMAND_FAILED;
-    if ((swapped ? backup_begin(backup) : swap(backup, node)) ||
+    if ((swapped ? order_begin_as_typed(order) : swap(backup, node)) ||
         adopt(backup, node))
         return COMMAND_FAILED;
     tree_string(backup->result, "kept", order_noted(order, "kept"));

@@ -65,23 +65,17 @@ static int make_plan(struct backup *backup, struct plan *plan)
     return code == COMMAND_GOOD ? code : COMMAND_UNSAFE;
 }
 
-/* Pacemaker may still go by an older agent's metadata: see restart_list.h. */
 static int set_parameters(const struct order *order, json_t *changes)
 {
     json_t *steps = json_pack("[{sssssO}]", "kind", "parameters", "id",
                               order->name, "values", changes);
     struct setup_cib *cib = setup_cib_read();
-    char path[BACKUP_TEXT_BYTES];
     int code = COMMAND_UNSAFE;
 
-    snprintf(
-        path, sizeof path,
-        "/cib/status//lrm_resource[@id='%s']/*[@operation!='stop'][@rc-code!=7]"
-        "[contains(@op-force-restart, ' restore_command ')]",
-        order->name);
     if (cib == NULL)
         command_error("Pacemaker does not answer; type the command again");
-    else if (tree_has(changes, "restore_command") && setup_cib_has(cib, path))
+    else if (tree_has(changes, "restore_command") &&
+             setup_cib_would_restart(cib, order->name, "restore_command"))
         command_error("an older hotwarm has started the servers; type hotwarm "
                       "restart %s, and then this command again",
                       order->name);
@@ -99,7 +93,7 @@ static int apply(struct backup *backup, const struct plan *plan)
 
     if (ORDER_STEP(order, backup->primary, "backup-create") ||
         order_note(order, "timeout", plan->settings[2] != NULL ? "1" : "") ||
-        backup_begin(backup))
+        order_begin_as_typed(order))
         return COMMAND_FAILED;
     int code = config_change_settings(order, plan->settings, false);
 

@@ -57,16 +57,13 @@ static void set(const struct plan *plan, const char *kind, const char *id,
     show_change(plan, id, name, value);
 }
 
-/* The bans of `pcs resource ban` and `hotwarm restart` are temporary. An opt-in cluster needs a constraint. */
+/* An opt-in cluster needs a constraint. */
 static bool is_excluded(const struct plan *plan, const json_t *resource,
                         const char *node)
 {
-    const json_t *ban = cluster_ban(plan->cluster, resource, node);
-    const char *id = tree_get_text(ban, "id");
     char path[PATH_BYTES];
 
-    if (ban != NULL && !tree_is(ban, "promoted-only", "true") &&
-        strstr(id, "cli-") != id && strstr(id, "hotwarm-") != id)
+    if (ready_is_banned(plan->cluster, resource, node))
         return true;
     snprintf(path, sizeof path,
              "constraints/rsc_location[@rsc='%s'][rule or @node='%s']",
@@ -162,18 +159,10 @@ static void plan_departures(const struct plan *plan, const json_t *replicas)
     json_decref(cluster);
 }
 
-/* Not if Pacemaker would restart running replicas for it: see restart_list.h. */
 static void set_voters(const struct plan *plan, const char *name,
                        uint64_t voters)
 {
-    char path[PATH_BYTES];
-
-    snprintf(
-        path, sizeof path,
-        "/cib/status//lrm_resource[@id='%s']/*[@operation!='stop'][@rc-code!=7]"
-        "[contains(@op-force-restart, ' expected_voters ')]",
-        name);
-    if (setup_cib_has(plan->cib, path))
+    if (setup_cib_would_restart(plan->cib, name, "expected_voters"))
         findings_add(plan->result, NODES_WOULD_RESTART, name);
     if (voters > REPLICA_VOTERS_MAX)
         findings_add(plan->result, NODES_TOO_MANY, name);

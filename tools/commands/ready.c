@@ -18,6 +18,16 @@ bool ready_depends_on(const json_t *resource, const json_t *replicas)
                   group_name_of(replicas)) == 0;
 }
 
+bool ready_is_banned(const json_t *cluster, const json_t *resource,
+                     const char *node)
+{
+    const json_t *ban = cluster_ban(cluster, resource, node);
+    const char *id = tree_get_text(ban, "id");
+
+    return ban != NULL && !tree_is(ban, "promoted-only", "true") &&
+           strstr(id, "cli-") != id && strstr(id, MOVE_CONSTRAINT) != id;
+}
+
 static bool is_ready(const struct group *group, const json_t *member)
 {
     if (lines_has_word("leader follower", tree_get_text(member, "role")) &&

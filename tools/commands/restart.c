@@ -32,12 +32,8 @@ static const struct usage_option options[OPTIONS] = {
     [OPTION_ALONE] = {.name = "without-redundancy",
                       .text = "Goes on although too few standbys remain while "
                               "one restarts, as with two nodes."},
-    [OPTION_TIMEOUT] = {.name = "timeout",
-                        .value = "SECONDS",
-                        .text = "How long to wait for each step.",
-                        .fallback = "600",
-                        .low = 1,
-                        .high = 86400},
+    [OPTION_TIMEOUT] =
+        COMMAND_OPTION_TIMEOUT("How long to wait for each step."),
 };
 
 struct restart {
@@ -293,21 +289,6 @@ static void print_plan(const json_t *result)
 
 /* ---- the steps ---- */
 
-/* The database as it is now. */
-static void look(const struct restart *restart, struct group *group)
-{
-    json_t *cluster = cluster_read();
-
-    group_read_for_restart(group, cluster, restart->call,
-                           cluster_resource(cluster, restart->name));
-}
-
-static void look_away(struct group *group)
-{
-    group_free(group);
-    json_decref(group->cluster);
-}
-
 /* Prints what has changed since the last call, except for the usual states of a start. */
 static void print_wait(const json_t *findings, json_t *said)
 {
@@ -352,7 +333,7 @@ static int await_order(const struct restart *restart, const char *node)
         json_t *now = json_object();
         struct group group;
 
-        look(restart, &group);
+        group_read_now(&group, restart->call, restart->name, true);
         const json_t *member = tree_find(group.tree, "members", "node", node);
         check_order(&group, restart->call, now);
         if (!tree_get_flag(member, "sound") && !is_refused(now))
@@ -367,7 +348,7 @@ static int await_order(const struct restart *restart, const char *node)
             code = give_up(restart, now, COMMAND_TIMEOUT);
         else
             print_wait(now, said);
-        look_away(&group);
+        group_free(&group);
         json_decref(now);
         if (code < 0)
             sleep(1);
@@ -393,15 +374,13 @@ static bool is_rolled_out(const struct restart *restart,
 static void check_successor(const struct restart *restart, const char *node,
                             json_t *result)
 {
-    json_t *cluster = cluster_read();
     struct group group;
 
-    group_read_resource(&group, cluster, restart->call,
-                        cluster_resource(cluster, restart->name));
+    group_read_now(&group, restart->call, restart->name, false);
     const json_t *member = tree_find(group.tree, "members", "node", node);
     if (tree_has(member, "code") && !is_rolled_out(restart, &group, member))
         findings_add_diagnosis(result, SEVERITY_ERROR, group.name, member);
-    look_away(&group);
+    group_free(&group);
 }
 
 /* The restarted servers may not have been inspected yet, and a score follows a monitor later. */
@@ -429,7 +408,7 @@ static int check_step(const struct restart *restart, const json_t *step)
     struct group group;
     int code = COMMAND_GOOD;
 
-    look(restart, &group);
+    group_read_now(&group, restart->call, restart->name, true);
     if (tree_is(step, "action", "switchover")) {
         check_switchover(restart, &group, now, node);
     } else if (cluster_serves(group.cluster, group.resource, node)) {
@@ -442,7 +421,7 @@ static int check_step(const struct restart *restart, const json_t *step)
     }
     if (is_refused(now))
         code = give_up(restart, now, COMMAND_FAILED);
-    look_away(&group);
+    group_free(&group);
     json_decref(now);
     return code;
 }
@@ -513,7 +492,7 @@ static void find_pending(const struct restart *restart, bool last)
 
     if (restart->resource == restart->replicas)
         return;
-    look(restart, &group);
+    group_read_now(&group, restart->call, restart->name, true);
     reports_refresh(&group, restart->call->run_dir, true);
     TREE_EACH (member, group.tree, "members") {
         if (last && !tree_get_flag(member, "pending_restart"))
@@ -529,19 +508,24 @@ static void find_pending(const struct restart *restart, bool last)
         else if (!tree_get_flag(member, "serves"))
             add_restart(restart->result, member);
     }
-    look_away(&group);
+    group_free(&group);
+}
+
+static int run_rounds(const struct restart *restart)
+{
+    const size_t planned = tree_size(restart->result, "steps");
+    const int code = run_steps(restart, 0);
+
+    if (code != COMMAND_GOOD)
+        return code;
+    find_pending(restart, false);
+    return run_steps(restart, planned);
 }
 
 static int run_plan(const struct restart *restart)
 {
-    size_t planned = tree_size(restart->result, "steps");
-
     puts("\nRestarting:");
-    int code = run_steps(restart, 0);
-    if (code == COMMAND_GOOD) {
-        find_pending(restart, false);
-        code = run_steps(restart, planned);
-    }
+    const int code = run_rounds(restart);
     tree_string(restart->result, "verdict",
                 code == COMMAND_GOOD ? "restarted" : "failed");
     if (code != COMMAND_GOOD)
@@ -608,19 +592,15 @@ int restart_in_turn(const struct call *call, const json_t *resource,
     struct restart restart = borrow(call, &ours, resource);
     struct group group;
 
-    look(&restart, &group);
+    group_read_now(&group, &ours, restart.name, true);
     make_plan(&group, &ours, restart.result);
     restart.planned = group.tree;
     restart.guide = guide;
-    const size_t planned = tree_size(restart.result, "steps");
     int code =
         is_refused(restart.result) ? refuse(restart.result) : COMMAND_GOOD;
-    if (code == COMMAND_GOOD && guide != NULL &&
-        (code = run_steps(&restart, 0)) == COMMAND_GOOD) {
-        find_pending(&restart, false);
-        code = run_steps(&restart, planned);
-    }
-    look_away(&group);
+    if (code == COMMAND_GOOD && guide != NULL)
+        code = run_rounds(&restart);
+    group_free(&group);
     json_decref(restart.result);
     return code;
 }

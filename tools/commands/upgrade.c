@@ -7,6 +7,7 @@
 #include "agents/database/rules/node_list.h"
 #include "lib/buf.h"
 #include "tools/commands/confirm.h"
+#include "tools/commands/ready.h"
 #include "tools/order/order.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
@@ -36,12 +37,8 @@ static const struct usage_option options[OPTIONS] = {
                 .text = "Deletes the data and the configuration of the version "
                         "that is not in use."},
     [CHECK] = {.name = "check", .text = "Only shows what would happen."},
-    [TIMEOUT] = {.name = "timeout",
-                 .value = "SECONDS",
-                 .text = "How long to wait for copies that show no progress.",
-                 .fallback = "600",
-                 .low = 1,
-                 .high = 86400},
+    [TIMEOUT] = COMMAND_OPTION_TIMEOUT(
+        "How long to wait for copies that show no progress."),
 };
 
 struct upgrade {
@@ -90,18 +87,11 @@ static int perform(struct upgrade *upgrade, const char *nodes,
                    const char *const *words)
 {
     const int code = order_step(&upgrade->order, nodes, words);
+    const struct order_answer *answers = upgrade->order.answers;
 
-    for (size_t i = 0; i < upgrade->order.count; i++) {
-        char *rest = upgrade->order.answers[i].output, *line;
-
-        while ((line = strsep(&rest, "\n")) != NULL) {
-            const char *key = strsep(&line, " ");
-
-            if (line != NULL)
-                tree_string(answer_of(upgrade, upgrade->order.answers[i].node),
-                            key, line);
-        }
-    }
+    for (size_t i = 0; i < upgrade->order.count; i++)
+        json_object_update(answer_of(upgrade, answers[i].node),
+                           answers[i].values);
     return code;
 }
 #define PERFORM(upgrade, nodes, ...)                                           \
@@ -120,12 +110,7 @@ static int find_nodes(struct upgrade *upgrade)
         const char *node = tree_get_text(each, "name");
 
         if (*cluster_role(order->cluster, order->resource, node) == '\0') {
-            const json_t *ban =
-                cluster_ban(order->cluster, order->resource, node);
-
-            /* It has become a witness. `pcs resource ban` is meant to end. */
-            if (ban != NULL && !tree_is(ban, "promoted-only", "true") &&
-                strncmp(tree_get_text(ban, "id"), "cli-", 4) != 0) {
+            if (ready_is_banned(order->cluster, order->resource, node)) {
                 text_plain("%s is left out, because of its ban.", node);
                 continue;
             }
@@ -268,21 +253,12 @@ __attribute__((format(printf, 2, 3))) static void say(struct upgrade *upgrade,
 /* Stores the order. False: the command ends here, with *code. */
 static bool commence(struct upgrade *upgrade, bool asks, int *code)
 {
-    struct buf command = {0};
-
     tree_string(upgrade->result, "verdict", "possible");
     *code = upgrade->given[CHECK] != NULL ? COMMAND_GOOD : COMMAND_FAILED;
     if (upgrade->given[CHECK] != NULL ||
         (asks && !confirm_name(upgrade->order.call, "resource", upgrade->name)))
         return false;
-    buf_printf(&command, "hotwarm upgrade %s", upgrade->name);
-    for (size_t i = 0; i < CHECK; i++) {
-        if (upgrade->given[i] != NULL)
-            buf_printf(&command, " --%s%s%s", options[i].name,
-                       i < BACK ? " " : "", upgrade->given[i]);
-    }
-    *code = order_begin(&upgrade->order, buf_text(&command));
-    buf_free(&command);
+    *code = order_begin_as_typed(&upgrade->order);
     tree_string(upgrade->result, "verdict", "failed");
     return *code == COMMAND_GOOD;
 }

@@ -42,12 +42,8 @@ static const struct usage_option options[OPTIONS] = {
                      .words = {"refuse", "end"},
                      .fallback = "refuse"},
     [OPTION_ALONE] = {.name = "without-redundancy", .text = AS_RESTART},
-    [OPTION_TIMEOUT] = {.name = "timeout",
-                        .value = "SECONDS",
-                        .text = "How long to wait for each step.",
-                        .fallback = "600",
-                        .low = 1,
-                        .high = 86400},
+    [OPTION_TIMEOUT] =
+        COMMAND_OPTION_TIMEOUT("How long to wait for each step."),
 };
 
 /* ---- showing ---- */

@@ -1,10 +1,10 @@
 #include "tools/config/config_change.h"
 
-#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "tools/commands/move.h"
+#include "tools/commands/ready.h"
 #include "tools/commands/restart.h"
 #include "tools/facts/database.h"
 #include "tools/facts/group.h"
@@ -32,13 +32,9 @@
 /* Not a witness. */
 static bool is_missed(const struct group *group, const json_t *member)
 {
-    const json_t *ban = cluster_ban(group->cluster, group->resource,
-                                    tree_get_text(member, "node"));
-
     return !rules_match(member, MEMBER_UNUSED) &&
-           (ban == NULL || tree_is(ban, "promoted-only", "true") ||
-            fnmatch("@(cli-ban-|" MOVE_CONSTRAINT ")*",
-                    tree_get_text(ban, "id"), FNM_EXTMATCH) == 0);
+           !ready_is_banned(group->cluster, group->resource,
+                            tree_get_text(member, "node"));
 }
 
 int config_change_find_nodes(struct config_change *change)
@@ -93,24 +89,21 @@ int config_change_find_nodes(struct config_change *change)
  * `or_spare`: or is not needed for redundancy. */
 static bool is_idle(const struct order *order, const char *node, bool or_spare)
 {
-    json_t *cluster = cluster_read();
     struct group group;
 
-    group_read_for_restart(&group, cluster, order->call,
-                           cluster_resource(cluster, order->name));
+    group_read_now(&group, order->call, order->name, true);
     const json_t *member = tree_find(group.tree, "members", "node", node);
     const struct database_standbys others =
         database_count_standbys(&group, member);
     const bool idle =
         tree_count(group.tree, "members", "serves") > 0 &&
         !tree_is(member, "role", "promoted") &&
-        !tree_get_flag(member, "serves") && cluster_node_is_up(cluster, node) &&
-        is_missed(&group, member) &&
+        !tree_get_flag(member, "serves") &&
+        cluster_node_is_up(group.cluster, node) && is_missed(&group, member) &&
         (!tree_get_flag(member, "sound") ||
          (or_spare && others.promotable > 0 &&
           others.counted >= cluster_standbys_wanted(group.resource)));
     group_free(&group);
-    json_decref(cluster);
     return idle;
 }
 
@@ -217,6 +210,15 @@ static bool is_own(const struct order *order)
     return strcmp(order->kind, "config") == 0;
 }
 
+static int begin_own(struct order *order)
+{
+    char command[GROUP_KEY_BYTES];
+
+    snprintf(command, sizeof command, "hotwarm config %s continue",
+             order->name);
+    return order_begin(order, command);
+}
+
 static void prepare_note(struct order *order, const char *key, const char *text)
 {
     json_object_set_new_nocheck(order->notes, key, json_string_nocheck(text));
@@ -226,7 +228,7 @@ static void prepare_note(struct order *order, const char *key, const char *text)
 static int begin(struct config_change *change)
 {
     struct order *order = change->order;
-    char id[ORDER_ID_BYTES], command[GROUP_KEY_BYTES];
+    char id[ORDER_ID_BYTES];
 
     for (size_t i = 0; i < order->count; i++) {
         const char *node = order->answers[i].node;
@@ -246,12 +248,9 @@ static int begin(struct config_change *change)
     prepare_note(order, ID, id);
     prepare_note(order, UNDOES, "");
     prepare_note(order, "config-nodes", buf_text(&change->nodes));
-    snprintf(command, sizeof command, "hotwarm config %s continue",
-             order->name);
     if (config_change_step(change, buf_text(&change->nodes), "config-keep") ==
         COMMAND_GOOD)
-        return is_own(order) ? order_begin(order, command)
-                             : order_note(order, ID, id);
+        return is_own(order) ? begin_own(order) : order_note(order, ID, id);
     prepare_note(order, ID, "");
     return COMMAND_UNSAFE;
 }
@@ -393,11 +392,9 @@ int config_change_undo(struct config_change *change)
 static void note_pending(struct config_change *change)
 {
     const struct order *order = change->order;
-    json_t *cluster = cluster_read();
     struct group group;
 
-    group_read_resource(&group, cluster, order->call,
-                        cluster_resource(cluster, order->name));
+    group_read_now(&group, order->call, order->name, false);
     if (change->no_restart ||
         tree_count(group.tree, "members", "pending_restart") > 0)
         reports_refresh(&group, order->call->run_dir, true);
@@ -409,7 +406,6 @@ static void note_pending(struct config_change *change)
                          tree_get_text(member, "pending_settings"));
     }
     group_free(&group);
-    json_decref(cluster);
 }
 
 static int roll_out(struct config_change *change)
@@ -530,7 +526,6 @@ int config_change_undo_copy(struct config_change *change)
 int config_change_copy(struct config_change *change, const char *node)
 {
     struct order *order = change->order;
-    char command[GROUP_KEY_BYTES];
     int code = change->only_checks ? order_check(order) : order_hold(order);
 
     json_array_clear(tree_list(change->result, "notes"));
@@ -554,10 +549,7 @@ int config_change_copy(struct config_change *change, const char *node)
         return COMMAND_UNSAFE;
     if (!order->resumes)
         prepare_note(order, CONFIG_COPY, node);
-    snprintf(command, sizeof command, "hotwarm config %s continue",
-             order->name);
-    if (change->only_checks ||
-        (code = order_begin(order, command)) != COMMAND_GOOD)
+    if (change->only_checks || (code = begin_own(order)) != COMMAND_GOOD)
         return code;
     tree_string(change->result, "verdict", "unfinished");
     if (copy_files(change, node, true) == COMMAND_GOOD &&

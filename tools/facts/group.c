@@ -136,6 +136,17 @@ void group_read_for_restart(struct group *group, json_t *cluster,
     read_named(group, cluster, call, resource, group_name_of(resource), true);
 }
 
+void group_read_now(struct group *group, const struct call *call,
+                    const char *name, bool for_restart)
+{
+    json_t *cluster = cluster_read();
+    const json_t *resource = cluster_resource(cluster, name);
+
+    read_named(group, cluster, call, resource, group_name_of(resource),
+               for_restart);
+    group->owns_cluster = true;
+}
+
 int group_read(struct group *group, json_t *cluster, const struct call *call,
                const char *name)
 {
@@ -165,6 +176,8 @@ void group_free(struct group *group)
     json_decref(group->reports);
     json_decref(group->details);
     json_decref(group->tree);
+    if (group->owns_cluster)
+        json_decref(group->cluster);
 }
 
 int group_run(const struct call *call,

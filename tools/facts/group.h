@@ -36,7 +36,7 @@ struct group {
     json_t *cluster;
     const json_t *resource; /* NULL: Pacemaker has none */
     const char *name;
-    bool replicated;
+    bool replicated, owns_cluster;
     bool restarts;  /* see group_read_for_restart */
     bool no_daemon; /* on this node */
     bool
@@ -70,6 +70,10 @@ void group_free(struct group *group);
 /* As group_read_resource, but a defect that a restart mends makes no member unsound. */
 void group_read_for_restart(struct group *group, json_t *cluster,
                             const struct call *call, const json_t *resource);
+
+/* Either of the two for the resource of that name, in a newly read cluster that group_free releases. */
+void group_read_now(struct group *group, const struct call *call,
+                    const char *name, bool for_restart);
 
 /* Reads the cluster and call->group for a command, and returns the command's exit code. */
 int group_run(const struct call *call,

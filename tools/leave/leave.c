@@ -44,12 +44,8 @@ static const struct usage_option options[OPTIONS] = {
                            .value = "LIST",
                            .text = "With --alone: the deleted resource's "
                                    "parameters, as \"NAME=VALUE NAME=VALUE\"."},
-    [OPTION_TIMEOUT] = {.name = "timeout",
-                        .value = "SECONDS",
-                        .text = "How long to wait for each step.",
-                        .fallback = "600",
-                        .low = 1,
-                        .high = 86400},
+    [OPTION_TIMEOUT] =
+        COMMAND_OPTION_TIMEOUT("How long to wait for each step."),
 };
 
 /* Prints the error. */

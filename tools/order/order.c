@@ -1,5 +1,6 @@
 #include "tools/order/order.h"
 
+#include <fnmatch.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -249,6 +250,28 @@ int order_begin(struct order *order, const char *command)
                         : COMMAND_UNSAFE;
 }
 
+int order_begin_as_typed(struct order *order)
+{
+    const struct call *call = order->call;
+    struct buf line = {0};
+
+    buf_printf(&line, "hotwarm %s", call->command->name);
+    for (char *const *word = call->words; *word != NULL; word++)
+        buf_printf(&line, " %s", *word);
+    for (size_t i = 0; i < call->command->option_count; i++) {
+        const char *value = call->given[i];
+
+        if (value != NULL)
+            buf_printf(&line, " --%s", call->command->options[i].name);
+        if (value != NULL && *value != '\0')
+            buf_printf(&line, strchr(value, ' ') != NULL ? " '%s'" : " %s",
+                       value);
+    }
+    const int code = order_begin(order, buf_text(&line));
+    buf_free(&line);
+    return code;
+}
+
 int order_finish(struct order *order)
 {
     const int code = store(order, "");
@@ -295,6 +318,19 @@ static void send_request(struct order *order, const char *node,
     free(sealed);
 }
 
+static json_t *read_values(char *lines)
+{
+    json_t *values = json_object();
+
+    for (char *line; (line = strsep(&lines, "\n")) != NULL;) {
+        const char *name = strsep(&line, " ");
+
+        if (line != NULL && fnmatch("+([a-z_])", name, FNM_EXTMATCH) == 0)
+            tree_string(values, name, line);
+    }
+    return values;
+}
+
 static void read_answer(struct order *order, struct order_answer *answer,
                         struct exchange *exchange)
 {
@@ -308,6 +344,7 @@ static void read_answer(struct order *order, struct order_answer *answer,
     const char *state = order_wire_next(&message);
     const char *word = order_wire_next(&message);
     const char *text = order_wire_next(&message);
+    char *output = (char *)order_wire_next(&message);
     const uint64_t number = strtoull(word, NULL, 10);
 
     if (strcmp(state, "ticket") == 0 && *exchange->ticket == '\0') {
@@ -325,7 +362,8 @@ static void read_answer(struct order *order, struct order_answer *answer,
         answer->state = number == 0 ? ORDER_DONE : ORDER_FAILED;
         replace(&answer->text,
                 number != 0 && *text == '\0' ? "the step has failed" : text);
-        replace(&answer->output, order_wire_next(&message));
+        replace(&answer->output, output);
+        answer->values = read_values(output);
         GROUP_ASK(&order->store, "DEL", key);
     }
     buf_free(&message.texts);
@@ -367,6 +405,7 @@ static void free_answers(struct order_answer *answers, size_t count)
     for (size_t i = 0; i < count; i++) {
         free(answers[i].output);
         free(answers[i].text);
+        json_decref(answers[i].values);
     }
 }
 

@@ -38,9 +38,10 @@ enum order_state {
 struct order_answer {
     char node[RECORD_NAME_BYTES];
     enum order_state state;
-    int code;     /* what the step has returned */
-    char *output; /* its standard output, unchanged; never NULL */
-    char *text;   /* its last progress, or why it has failed; never NULL */
+    int code;       /* what the step has returned */
+    char *output;   /* its standard output, unchanged; never NULL */
+    char *text;     /* its last progress, or why it has failed; never NULL */
+    json_t *values; /* the lines "NAME VALUE" of the output, as texts */
 };
 
 struct order {
@@ -84,6 +85,9 @@ int order_hold(struct order *order);
 /* order_hold, and then stores the order with its notes. `command` is what the status tells people to
  * type, so it must have no secret. Another call replaces it. */
 int order_begin(struct order *order, const char *command);
+
+/* The same, with this command's words and its own options. */
+int order_begin_as_typed(struct order *order);
 
 /* Forgets the order and its notes. */
 int order_finish(struct order *order);

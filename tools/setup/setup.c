@@ -111,12 +111,7 @@ static const struct usage_option options[OPTIONS] = {
                         .value = "NODE",
                         .text = "A node that runs nothing of hotwarm. Separate "
                                 "several by commas."},
-    [OPTION_TIMEOUT] = {.name = "timeout",
-                        .value = "SECONDS",
-                        .text = "How long --apply waits.",
-                        .fallback = "600",
-                        .low = 1,
-                        .high = 86400},
+    [OPTION_TIMEOUT] = COMMAND_OPTION_TIMEOUT("How long --apply waits."),
 };
 
 /* ---- the command line: each returns false after it has printed an error ---- */

@@ -95,6 +95,18 @@ void setup_cib_free(struct setup_cib *cib)
     free(cib);
 }
 
+bool setup_cib_would_restart(const struct setup_cib *cib, const char *resource,
+                             const char *parameter)
+{
+    char path[2 * SETUP_CIB_ID_BYTES];
+
+    snprintf(path, sizeof path,
+             "/cib/status//lrm_resource[@id='%s']/*[@operation!='stop']"
+             "[@rc-code!=7][contains(@op-force-restart, ' %s ')]",
+             resource, parameter);
+    return setup_cib_has(cib, path);
+}
+
 bool setup_cib_is_taken(const struct setup_cib *cib, const char *id)
 {
     TREE_EACH (taken, cib->ids, NULL) {

@@ -27,6 +27,10 @@ json_t *setup_cib_values(const struct setup_cib *cib, const char *path);
 /* Whether that XPath selects anything. */
 bool setup_cib_has(const struct setup_cib *cib, const char *path);
 
+/* Whether Pacemaker would restart running instances for a change of that parameter: see restart_list.h. */
+bool setup_cib_would_restart(const struct setup_cib *cib, const char *resource,
+                             const char *parameter);
+
 /* Whether an element or a node has that name, or setup_cib_new_id has returned it. */
 bool setup_cib_is_taken(const struct setup_cib *cib, const char *id);
 

@@ -40,12 +40,8 @@ static const struct usage_option options[OPTIONS] = {
     [OPTION_KEEP_TRIAL] =
         {.name = "keep-trial",
          .text = "Promotes a site during a trial, whose writes then stay."},
-    [OPTION_TIMEOUT] = {.name = "timeout",
-                        .value = "SECONDS",
-                        .text = "How long it waits for the result.",
-                        .fallback = "600",
-                        .low = 1,
-                        .high = 86400},
+    [OPTION_TIMEOUT] =
+        COMMAND_OPTION_TIMEOUT("How long it waits for the result."),
 };
 
 static const struct action {

@@ -110,10 +110,9 @@ static bool make_command(struct ocf *ocf, struct argv *command)
         if (strcasecmp(link->name, action.self) == 0)
             buf_printf(&own, "%s ", link->address);
     }
-    argv_add(command, "%s", paths_libexec("hotwarm-link"));
-    argv_add(command, "serve");
-    argv_add(command, "%s", ocf_text(ocf, DATABASE_SITE_SECRET));
-    argv_add(command, "%s", ocf_text(ocf, DATABASE_SITE_NODES));
+    ARGV_ADD(command, paths_libexec("hotwarm-link"), "serve",
+             ocf_text(ocf, DATABASE_SITE_SECRET),
+             ocf_text(ocf, DATABASE_SITE_NODES));
     argv_add(command, "%u", port);
     argv_add(command, "%s", run_dir_path(ocf, LINK_SOCKET, path));
     argv_add(command, "%u", action.kind->list_disks(ocf, &disks));

@@ -111,10 +111,8 @@ static int check_is_read(const struct ocf *ocf)
 
     snprintf(path, sizeof path, "%s/zz-replication_check.cnf",
              option_directory(ocf));
-    argv_add(&argv, "%s", paths_libexec("hotwarm-mariadb-copy"));
-    argv_add(&argv, "reads");
-    argv_add(&argv, "%s", mysql_config_binary(ocf));
-    argv_add(&argv, "%s", option_directory(ocf));
+    ARGV_ADD(&argv, paths_libexec("hotwarm-mariadb-copy"), "reads",
+             mysql_config_binary(ocf), option_directory(ocf));
     rc = handback_files_append(ocf, &file,
                                "[mysqld-hotwarm]\nhotwarm_check\n") != 0 ||
          launch_run_as(ocf, argv.words, file.uid) != OCF_SUCCESS;

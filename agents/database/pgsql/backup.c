@@ -26,12 +26,8 @@ static void add_command(struct argv *argv, const struct pgsql_paths *paths,
 {
     const struct ocf *ocf = paths->ocf;
 
-    argv_add(argv, "%s", paths_libexec("hotwarm-postgresql"));
-    argv_add(argv, "backup");
-    argv_add(argv, "%s", paths->bin);
-    argv_add(argv, "%s", paths->data);
-    argv_add(argv, "%s", paths->config);
-    argv_add(argv, "%s", socket_directory(ocf));
+    ARGV_ADD(argv, paths_libexec("hotwarm-postgresql"), "backup", paths->bin,
+             paths->data, paths->config, socket_directory(ocf));
     argv_add(argv, "%.*s", (int)strcspn(ocf_instance(ocf), ":"),
              ocf_instance(ocf));
     argv_add(argv, "%s", ocf_text(ocf, PGSQL_RESTORE));
@@ -58,8 +54,7 @@ static int run_step(const struct order_call *call)
     startup_make_directory(call->ocf, socket_directory(call->ocf),
                            ocf_text(call->ocf, PGSQL_PGDBA), 02775);
     add_command(&argv, &paths, verb);
-    for (size_t i = 0; i < call->count; i++)
-        argv_add(&argv, "%s", call->words[i]);
+    argv_add_all(&argv, call->words);
     if (replaces) {
         old_data_name(&paths.dir, PGSQL_FILE("kept-"), kept);
         argv_add(&argv, "%s", kept);

@@ -129,11 +129,8 @@ static bool run_check(const struct pgsql_paths *paths, uint64_t until_ms,
     struct argv argv = {0};
     bool started;
 
-    argv_add(&argv, "%s", paths_libexec("hotwarm-postgresql"));
-    argv_add(&argv, "check");
-    argv_add(&argv, "%s", paths->bin);
-    argv_add(&argv, "%s", paths->data);
-    argv_add(&argv, "%s", paths->config);
+    ARGV_ADD(&argv, paths_libexec("hotwarm-postgresql"), "check", paths->bin,
+             paths->data, paths->config);
     started = argv_add_text(&argv, ocf_text(paths->ocf, PGSQL_START_OPT)) &&
               launch_start_as(launch, argv.words, paths->dir.uid, -1) == 0;
     argv_free(&argv);

@@ -57,10 +57,7 @@ static int start(void *context)
     struct argv argv = {0};
     int code;
 
-    argv_add(&argv, "copy");
-    argv_add(&argv, "%s", paths->bin);
-    argv_add(&argv, "%s", paths->data);
-    argv_add(&argv, "%s", backup->source);
+    ARGV_ADD(&argv, "copy", paths->bin, paths->data, backup->source);
     argv_add(&argv, SILENCE_S);
     argv_add(&argv, "config=%s", paths->config);
     argv_add(&argv, "resource=%.*s", (int)strcspn(ocf_instance(ocf), ":"),

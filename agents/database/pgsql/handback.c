@@ -49,12 +49,9 @@ static int run_script(const struct pgsql_session *session,
     struct argv argv = {0};
     int code;
 
-    argv_add(&argv, "%s", paths_libexec("hotwarm-postgresql"));
-    argv_add(&argv, "%s", command);
-    argv_add(&argv, "%s", paths->bin);
-    argv_add(&argv, "%s", paths->data);
-    argv_add(&argv, "%s", paths->config);
-    argv_add(&argv, "%s", handback->account != NULL ? handback->account : "");
+    ARGV_ADD(&argv, paths_libexec("hotwarm-postgresql"), command, paths->bin,
+             paths->data, paths->config,
+             handback->account != NULL ? handback->account : "");
     for (size_t i = 0; i < links->count; i++)
         argv_add(&argv, "%s", links->list[i].address);
     code = launch_run_as(session->ocf, argv.words, paths->dir.uid);

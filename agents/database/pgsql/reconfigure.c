@@ -130,12 +130,9 @@ static int try_file(void *context, const char *path, const char *lines)
     const struct pgsql_paths *paths = &((struct pgsql_session *)context)->paths;
     struct argv argv = {0};
 
-    argv_add(&argv, "hotwarm-postgresql");
-    argv_add(&argv, lines != NULL ? "try_edited" : "try_rules");
-    argv_add(&argv, "%s", paths->bin);
-    argv_add(&argv, "%s", paths->data);
-    argv_add(&argv, "%s", paths->config);
-    argv_add(&argv, "%s", path);
+    ARGV_ADD(&argv, "hotwarm-postgresql",
+             lines != NULL ? "try_edited" : "try_rules", paths->bin,
+             paths->data, paths->config, path);
     argv_add_text(&argv, ocf_text(paths->ocf, PGSQL_START_OPT));
     const int rc =
         order_step_run(paths->dir.uid, NULL, (const char *const *)argv.words);

@@ -119,10 +119,7 @@ static int run_with_options(const struct pgsql_paths *paths,
     struct argv argv = {0};
     int code;
 
-    argv_add(&argv, "%s", command);
-    argv_add(&argv, "%s", paths->bin);
-    argv_add(&argv, "%s", paths->data);
-    argv_add(&argv, "%s", paths->config);
+    ARGV_ADD(&argv, command, paths->bin, paths->data, paths->config);
     if (argv_add_text(&argv, ocf_text(paths->ocf, PGSQL_START_OPT))) {
         ADD_SETTING(&argv, "restore_command=%s",
                     ocf_text(paths->ocf, PGSQL_RESTORE));
@@ -380,13 +377,8 @@ int pgsql_start_server(const struct database *database,
                                ? ocf_text(ocf, PGSQL_SOCKETDIR)
                                : "/run/postgresql",
                            program.user, 02775);
-    argv_add(&argv, "%s", paths_libexec("hotwarm-postgresql"));
-    argv_add(&argv, "run");
-    argv_add(&argv, "%s", paths->bin);
-    argv_add(&argv, "%s", paths->data);
-    argv_add(&argv, "%s", paths->config);
-    argv_add(&argv, "-D");
-    argv_add(&argv, "%s", paths->data);
+    ARGV_ADD(&argv, paths_libexec("hotwarm-postgresql"), "run", paths->bin,
+             paths->data, paths->config, "-D", paths->data);
     ADD_SETTING(&argv, "config_file=%s", paths->config);
     ADD_SETTING(&argv, "data_directory=%s", paths->data);
     ADD_SETTING(&argv, "hba_file=%s/hotwarm.hba", paths->data);

@@ -204,23 +204,12 @@ static bool run_script(const struct order_call *call,
     const struct pgsql_session *session = call->context;
     const struct pgsql_version *used = &versions->used,
                                *other = &versions->other;
-    const char *const words[] = {"hotwarm-postgresql",
-                                 "upgrade",
-                                 verb,
-                                 used->bin,
-                                 used->data,
-                                 used->config,
-                                 other->bin,
-                                 other->data,
-                                 other->config,
-                                 other->number,
-                                 other->origin,
-                                 limit_s != NULL ? limit_s : "0"};
     struct argv argv = {0};
     int code;
 
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
-        argv_add(&argv, "%s", words[i]);
+    ARGV_ADD(&argv, "hotwarm-postgresql", "upgrade", verb, used->bin,
+             used->data, used->config, other->bin, other->data, other->config,
+             other->number, other->origin, limit_s != NULL ? limit_s : "0");
     argv_add_text(&argv, ocf_text(call->ocf, PGSQL_START_OPT));
     code = limit_s != NULL
                ? pgsql_script_run(&session->paths,

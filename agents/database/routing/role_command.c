@@ -153,10 +153,8 @@ static int launch_command(const struct ocf *ocf, const struct call *call,
     argv_add(&argv, "HOTWARM_NODE=%s", self);
     argv_add(&argv, "HOTWARM_TERM=%" PRIu64, call->term);
     argv_add(&argv, "HOTWARM_RESOURCE=%s", ocf_instance(ocf));
-    argv_add(&argv, "setsid");
-    argv_add(&argv, "/bin/sh");
-    argv_add(&argv, "-c");
-    argv_add(&argv, "%s", ocf_text(ocf, DATABASE_ROLE_COMMAND));
+    ARGV_ADD(&argv, "setsid", "/bin/sh", "-c",
+             ocf_text(ocf, DATABASE_ROLE_COMMAND));
     rc = launch_start_as(launch, argv.words, 0, -1);
     argv_free(&argv);
     return rc;
