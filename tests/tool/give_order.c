@@ -13,6 +13,9 @@ static int step(struct order *order, char **words)
     for (size_t i = 0; i < order->count; i++)
         printf("%s %d [%s]\n", order->answers[i].node, order->answers[i].code,
                order->answers[i].output);
+    if (tree_has(order->answers[0].values, "some_name"))
+        printf("value [%s]\n",
+               tree_get_text(order->answers[0].values, "some_name"));
     return code;
 }
 

@@ -331,16 +331,15 @@ static int check_nodes(const struct upgrade *upgrade)
 
 static uint64_t estimate_copy_s(const struct upgrade *upgrade, uint64_t size_mb)
 {
-    static const char units[] = "kKmMgG";
-    char *unit;
-    uint64_t rate = strtoull(
-        cluster_parameter(upgrade->order.resource, "copy_rate"), &unit, 10);
-    const char *found = *unit != '\0' ? strchr(units, *unit) : NULL;
+    static const struct ocf_param slower = {
+        .type = OCF_TYPE_SIZE, .min = 1, .max = COPY_MB_S << 20};
+    int64_t rate;
 
-    rate <<= found != NULL ? 10 * ((found - units) / 2 + 1) : 0;
-    return JOIN_S +
-           (size_mb << 20) /
-               (rate > 0 && rate < COPY_MB_S << 20 ? rate : COPY_MB_S << 20);
+    if (ocf_parse(&slower,
+                  cluster_parameter(upgrade->order.resource, "copy_rate"),
+                  &rate) != 0)
+        rate = slower.max;
+    return JOIN_S + (size_mb << 20) / (uint64_t)rate;
 }
 
 static void describe(struct upgrade *upgrade, const json_t *primary)

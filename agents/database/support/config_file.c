@@ -110,34 +110,11 @@ void config_file_split(const char *text, struct argv *lines)
     }
 }
 
-size_t config_file_distance(const struct argv *lines, size_t from,
-                            const char *line)
+int config_file_print_difference(const struct config_file *file,
+                                 const char *text)
 {
-    for (size_t i = from; i < lines->count; i++) {
-        if (strcmp(lines->words[i], line) == 0)
-            return i - from;
-    }
-    return SIZE_MAX;
-}
-
-void config_file_print_difference(const char *before, const char *after)
-{
-    struct argv old = {0}, new = {0};
-
-    config_file_split(before, &old);
-    config_file_split(after, &new);
-    for (size_t i = 0, j = 0; i < old.count || j < new.count;) {
-        const bool both = i < old.count && j < new.count;
-
-        if (both && strcmp(old.words[i], new.words[j]) == 0)
-            i++, j++;
-        else if (both ? config_file_distance(&old, i, new.words[j]) <=
-                            config_file_distance(&new, j, old.words[i])
-                      : i < old.count)
-            printf("-\t%s\n", old.words[i++]);
-        else
-            printf("+\t%s\n", new.words[j++]);
-    }
-    argv_free(&old);
-    argv_free(&new);
+    return ORDER_STEP_RUN(file->uid, text, "/usr/bin/diff", "--text",
+                          "--ignore-trailing-space", "--unchanged-line-format=",
+                          "--old-line-format=-\t%l\n",
+                          "--new-line-format=+\t%l\n", file->real, "-") > 1;
 }

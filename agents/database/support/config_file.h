@@ -30,11 +30,8 @@ int config_file_write(const struct config_file *file, const char *suffix,
 
 void config_file_split(const char *text, struct argv *lines);
 
-/* How far after `from` that line is; SIZE_MAX: nowhere. */
-size_t config_file_distance(const struct argv *lines, size_t from,
-                            const char *line);
-
-/* Prints "-\tLINE" and "+\tLINE". */
-void config_file_print_difference(const char *before, const char *after);
+/* Prints "-\tLINE" and "+\tLINE" for what `text` would change. Returns as the first two. */
+int config_file_print_difference(const struct config_file *file,
+                                 const char *text);
 
 #endif

@@ -239,7 +239,7 @@ static int try_text(struct job *job, const char *text)
 
 static int check(struct job *job)
 {
-    const char *before = buf_text(&job->file.text), *text = before;
+    const char *text = buf_text(&job->file.text);
 
     printf("file\t%s\n", job->file.path);
     for (const char *const *word = job->words; *word != NULL; word++) {
@@ -253,8 +253,8 @@ static int check(struct job *job)
     if (strcmp(job->verb, "add") == 0)
         puts("note\tThe first rule that matches counts. --first puts this one "
              "before the others.");
-    config_file_print_difference(before, text);
-    return try_text(job, text);
+    return config_file_print_difference(&job->file, text) != 0 ||
+           try_text(job, text) != 0;
 }
 
 static int keep(struct job *job)
@@ -330,14 +330,22 @@ static int change(struct job *job, bool undoes)
            (!undoes && driver->reload != NULL && confirm(job) != 0);
 }
 
+static bool has_line(const char *text, const char *line)
+{
+    for (const char *at = text; (at = strstr(at, line)) != NULL; at++) {
+        if ((at == text || at[-1] == '\n') && strcspn(at, "\n") == strlen(line))
+            return true;
+    }
+    return false;
+}
+
 /* Fails for a line that `other` lacks, and that says where the node's own files are. */
 static int check_places(struct job *job, const char *text, const char *other)
 {
-    struct argv lines = {0}, others = {0};
+    struct argv lines = {0};
     int rc = 0;
 
     config_file_split(text, &lines);
-    config_file_split(other, &others);
     for (size_t i = 0; rc == 0 && i < lines.count; i++) {
         const char *line = lines.words[i],
                    *name = take(job, line + strspn(line, " \t"))->name;
@@ -346,13 +354,12 @@ static int check_places(struct job *job, const char *text, const char *other)
                                 "filename|*_file_path|hba_file|@(log_bin|relay_"
                                 "log)?(_index)|log_basename|appendonly)",
                                 name) &&
-            config_file_distance(&others, 0, line) == SIZE_MAX)
+            !has_line(other, line))
             rc = ORDER_STEP_FAIL("%s differs from the primary's, and the "
                                  "node's data depend on it: use set instead",
                                  name);
     }
     argv_free(&lines);
-    argv_free(&others);
     return rc;
 }
 
@@ -361,7 +368,8 @@ static int copy(struct job *job)
     const char *before = buf_text(&job->file.text);
 
     printf("file\t%s\n", job->file.path);
-    config_file_print_difference(before, *job->words);
+    if (config_file_print_difference(&job->file, *job->words) != 0)
+        return 1;
     if (!job->rules && strcmp(job->id, "back") != 0 &&
         (check_places(job, before, *job->words) != 0 ||
          check_places(job, *job->words, before) != 0 ||
