@@ -532,14 +532,19 @@ static bool can_spare_delayed(const struct failover *failover,
                               const struct record *record)
 {
     const struct decision_policy *policy = &failover->policy;
+    struct health health[RECORD_NODES];
     unsigned others = 0;
 
     if (!policy->strict || site_is_standby(record))
         return true;
+    if (failover->store->read_health(failover->store_context, record, health) !=
+        0)
+        return false;
     for (size_t i = 0; i < record->count; i++) {
         const char *name = record->nodes[i].name;
 
         others += state_of(record, &record->nodes[i]) == STATE_STANDBY &&
+                  health_replicates(&health[i], record) &&
                   members_is_awaited(policy, name) &&
                   !node_list_has(policy->delayed, name) &&
                   failover->is_online(failover->online_context, name);

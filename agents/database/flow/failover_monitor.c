@@ -642,7 +642,8 @@ static int trim_backlog(struct failover *failover, const struct record *record,
 
 static enum failover_result join_delayed(struct failover *failover,
                                          const struct record *record,
-                                         struct driver_status *status)
+                                         struct driver_status *status,
+                                         unsigned delay_s)
 {
     const struct record_node *own = record_get(record, failover->self);
     const bool resumes = own->delay_s > 0 && own->term == record->term;
@@ -660,8 +661,7 @@ static enum failover_result join_delayed(struct failover *failover,
         return own->final || status->refused
                    ? join(failover, record, status)
                    : failover_again(failover_report(failover, false, false));
-    if (!members_delay(record, failover->self,
-                       failover_delay_s(failover, record), &decision.next)) {
+    if (!members_delay(record, failover->self, delay_s, &decision.next)) {
         failover_explain(failover,
                          "its delay begins when %s has recorded that other "
                          "standbys have its writes",
@@ -676,7 +676,8 @@ static enum failover_result join_delayed(struct failover *failover,
 /* For a node that has a delay, or should have one. A report precedes its beginning, and is its end. */
 static enum failover_result tend_delayed(struct failover *failover,
                                          const struct record *record,
-                                         struct driver_status *status)
+                                         struct driver_status *status,
+                                         unsigned delay_s)
 {
     const struct record_node *own = record_get(record, failover->self);
     const bool emptied =
@@ -696,10 +697,9 @@ static enum failover_result tend_delayed(struct failover *failover,
         return FAILOVER_WAITS;
     }
     if (follows(record, failover->self, status) && !status->refused &&
-        status->delay_s == own->delay_s &&
-        own->delay_s == failover_delay_s(failover, record))
+        status->delay_s == own->delay_s && own->delay_s == delay_s)
         return keep_following(failover, record, status);
-    return join_delayed(failover, record, status);
+    return join_delayed(failover, record, status, delay_s);
 }
 
 static enum failover_result check_standby(struct failover *failover)
@@ -730,9 +730,10 @@ static enum failover_result check_standby(struct failover *failover)
         return close_server(failover, &record);
     }
     const struct record_node *own = record_get(&record, failover->self);
+    const unsigned delay_s = failover_delay_s(failover, &record);
 
-    if (own->delay_s > 0 || failover_delay_s(failover, &record) > 0)
-        return tend_delayed(failover, &record, &status);
+    if (own->delay_s > 0 || delay_s > 0)
+        return tend_delayed(failover, &record, &status, delay_s);
     /* The node that is about to be promoted waits for this one's position. */
     if (record.ending && !record_is_final(&record, own))
         return failover_demote(failover, false);

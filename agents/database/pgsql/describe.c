@@ -277,9 +277,10 @@ void pgsql_describe(void *context, struct details *details)
     details_add(details, "slot_risk", risk);
     add_unarchived(conn, details);
     if (pgsql_mode_delay_s(&session->paths) > 0 &&
-        !PGSQL_CONN_HOLDS(
-            conn,
-            "SELECT status = 'streaming' FROM pg_stat_get_wal_receiver()"))
+        PGSQL_CONN_HOLDS(conn,
+                         "SELECT r.pid IS NULL FROM pg_stat_get_wal_receiver() "
+                         "r, pg_stat_get_activity(NULL) a WHERE a.wait_event = "
+                         "'RecoveryApplyDelay'"))
         details_add(details, "progress",
                     "it receives no WAL until it has replayed its own");
     if (details->settings != NULL)
