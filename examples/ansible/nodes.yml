@@ -2,6 +2,18 @@
   when: admin_node not in new_nodes
   run_once: true
   delegate_to: "{{ admin_node }}"
+  vars:
+    # hotwarm nodes refuses until they are removed.
+    remove_lost_nodes: |
+      names={{ removed_nodes | default([]) | join(' ') | quote }}
+      listed=$(corosync-cmapctl nodelist.node | awk '$1 ~ /[.]name$/ { print $4 }')
+      online=$(crm_node --partition)
+      has() { printf '%s\n' $1 | grep -Fqx "$2"; }
+      for node in $names; do
+        if has "$listed" "$node" && ! has "$online" "$node"; then
+          pcs cluster node remove "$node" --skip-offline
+        fi
+      done
   block:
     - name: Log in to the new nodes
       ansible.builtin.command:
@@ -10,28 +22,23 @@
       loop: "{{ new_nodes }}"
       no_log: true
 
+    # One script, because a loop of Ansible's goes on after a failure.
     - name: Add the new nodes, one at a time
       ansible.builtin.shell: |
         set -e
+        {% for item in new_nodes %}
         pcs cluster node add {{ item | quote }} --enable --start --wait
-        # It refuses while a lost node has yet to be removed. The last task repeats it.
-        hotwarm nodes --timeout 86400 || test $? = 107
-      loop: "{{ new_nodes }}"
+        {{ remove_lost_nodes }}
+        hotwarm nodes --timeout 86400
+        {% endfor %}
+      when: new_nodes | length > 0
 
     # Nodes that are online go last, each only when all others are ready. So the majority stays, also
     # after a failure or an interrupted run.
     - name: Remove former nodes
       ansible.builtin.shell: |
         set -e
-        names={{ removed_nodes | join(' ') | quote }}
-        listed=$(corosync-cmapctl nodelist.node | awk '$1 ~ /[.]name$/ { print $4 }')
-        online=$(crm_node --partition)
-        has() { printf '%s\n' $1 | grep -Fqx "$2"; }
-        for node in $names; do
-          if has "$listed" "$node" && ! has "$online" "$node"; then
-            pcs cluster node remove "$node" --skip-offline
-          fi
-        done
+        {{ remove_lost_nodes }}
         for node in $names; do
           if has "$listed" "$node" && has "$online" "$node"; then
             hotwarm nodes
