@@ -219,11 +219,8 @@ static void name_unit(const struct ocf *ocf, struct unit *unit)
 }
 
 static const struct order_step *const orders[] = {
-    pgsql_reconfigure_steps,
-    drill_steps,
-    pgsql_upgrade_steps,
-    pgsql_backup_steps,
-    NULL,
+    pgsql_reconfigure_steps, drill_steps, pgsql_upgrade_steps,
+    pgsql_backup_steps,      NULL,
 };
 
 static const struct database_kind kind = {.driver = &pgsql_driver,

@@ -249,7 +249,7 @@ static int end_wal_at(struct pgsql_session *session,
                       const struct position *base)
 {
     const struct pgsql_paths *paths = &session->paths;
-    struct pgsql_position_text fork;
+    struct pgsql_position_text fork = {0};
     struct position position;
     bool stale;
     const int rc = pgsql_status_position(session, &position);
