@@ -15,6 +15,7 @@
 #include "tools/commands/move_check.h"
 #include "tools/commands/overview.h"
 #include "tools/facts/corosync.h"
+#include "tools/facts/database.h"
 #include "tools/facts/failovers.h"
 #include "tools/facts/fencing.h"
 #include "tools/facts/lines.h"
@@ -52,7 +53,8 @@ struct drill {
     const struct call *call;
     struct order order;
     json_t *result, *before; /* the latter is from look */
-    const char *from, *target;
+    json_t *survey; /* from check_cluster: refusal, target and warnings[] */
+    const char *from;
     uint64_t term;
     char password[WORD_BYTES];
 };
@@ -60,12 +62,17 @@ struct drill {
 /* Counted from the fault; 0: not yet. */
 struct recovery {
     uint64_t redundant_ms, ok_ms;
+    bool moved; /* another node has served */
 };
 
 #define IS(drill, fault) tree_is((drill)->result, "fault", fault)
 #define FAIL(...) report_failure(false, __VA_ARGS__)
 #define RESULT(key) tree_get_text(drill->result, key)
 #define BEFORE(key) tree_get_text(drill->before, key)
+#define SURVEY(key) tree_get_text(drill->survey, key)
+#define OBJECT(...) tree_text(drill->survey, "refusal", __VA_ARGS__)
+#define WARN(...)                                                              \
+    tree_text(tree_list(drill->survey, "warnings"), NULL, __VA_ARGS__)
 #define MISUSE(...) report_failure(COMMAND_USAGE, __VA_ARGS__)
 #define REFUSE(...) report_failure(COMMAND_UNSAFE, __VA_ARGS__)
 
@@ -113,44 +120,111 @@ static bool is_whole(const struct drill *drill, const json_t *now)
 
 /* ---- the plan ---- */
 
+static void find_target(struct drill *drill, const struct group *group)
+{
+    json_t *found = json_object();
+    const char *target = NULL;
+
+    TREE_EACH (member, group->tree, "members") {
+        const char *node = tree_get_text(member, "node");
+
+        if (target != NULL || !tree_get_flag(member, "sound") ||
+            member == group->primary || tree_get_flag(member, "nofailover"))
+            continue;
+        json_object_clear(found);
+        if (IS(drill, "switchover"))
+            move_check(group, drill->call, found, node);
+        else
+            move_check_failover(group, drill->call, found, node);
+        if (findings_count(found, SEVERITY_ERROR) == 0)
+            target = node;
+    }
+    if (target == NULL)
+        OBJECT("no standby of %s can take over. %s", group->name,
+               tree_get_text(tree_item(found, "findings", 0), "text"));
+    else if (strcmp(group->name, drill->order.name) == 0)
+        tree_string(drill->survey, "target", target);
+    json_decref(found);
+}
+
+/* For a database that loses its server on that node, if it has one there. */
+static void survey_database(struct drill *drill, const struct group *group)
+{
+    const json_t *resource = group->resource,
+                 *member =
+                     tree_find(group->tree, "members", "node", drill->from);
+    const bool moves = tree_get_flag(member, "serves");
+
+    if (IS(drill, "fence") && cluster_is_strict(resource) &&
+        database_count_standbys(group, member).counted <
+            cluster_standbys_wanted(resource) + moves)
+        OBJECT(
+            "with sync_strict, the commits of %s would wait until %s returns",
+            group->name, drill->from);
+    if (!moves)
+        return;
+    if (IS(drill, "fence") && !cluster_needs_members(resource) &&
+        strcmp(cluster_parameter(resource, "on_possible_loss"), "promote") != 0)
+        OBJECT("%s replicates asynchronously, and would take no writes until "
+               "%s returns (on_possible_loss)",
+               group->name, drill->from);
+    find_target(drill, group);
+    if (cluster_is_asynchronous(resource) && !IS(drill, "switchover"))
+        WARN("%s replicates asynchronously, so your applications can lose "
+             "their last writes.",
+             group->name);
+    if (tree_find(member, "defects", "code", "pgsql-unlogged-tables") != NULL)
+        WARN("The unlogged tables of %s will be emptied.", group->name);
+}
+
 /* A fenced node takes all of its resources with it. */
-static void note_unwell(const struct group *group, void *context)
+static void survey_group(const struct group *group, void *context)
 {
     struct drill *drill = context;
 
     overview_add_state(group);
-    if (!lines_has_word("ok disabled", tree_get_text(group->tree, "state")) &&
-        (IS(drill, "fence") || group->replicated))
-        tree_string(drill->before, "unwell", group->name);
+    if (!IS(drill, "fence") && !group->replicated &&
+        strcmp(group->name, drill->order.name) != 0)
+        return;
+    if (!lines_has_word("ok disabled", tree_get_text(group->tree, "state")))
+        OBJECT("%s is not ok; see hotwarm status", group->name);
+    else if (tree_has(group->tree, "order"))
+        OBJECT("a change of %s is unfinished; see hotwarm status", group->name);
+    else if (group->primary != NULL && cluster_is_database(group->resource) &&
+             !tree_get_flag(group->tree, "site_standby"))
+        survey_database(drill, group);
+}
+
+static int check_cluster(struct drill *drill, json_t *cluster)
+{
+    uint64_t spare;
+
+    json_object_clear(drill->survey);
+    group_each(cluster, drill->call, survey_group, drill);
+    if (tree_has(drill->survey, "refusal"))
+        return REFUSE("%s", SURVEY("refusal"));
+    if (!tree_has(drill->survey, "target"))
+        return REFUSE("the cluster has changed");
+    if (IS(drill, "fence") &&
+        !(fencing_is_enabled(cluster) && fencing_has_means(cluster)))
+        return REFUSE("the cluster has no fencing; see hotwarm doctor");
+    if (IS(drill, "fence") && !(corosync_spare_votes(&spare) && spare > 0))
+        return REFUSE("without %s, the quorum could be lost", drill->from);
+    if (IS(drill, "fence") && tree_is(cluster, "local", drill->from))
+        return REFUSE("this node would be fenced; type the command on another");
+    return COMMAND_GOOD;
 }
 
 /* The client avoids the target, because on its own node it would not test ARP. */
-static int choose_nodes(struct drill *drill, json_t *cluster)
+static void choose_client(struct drill *drill)
 {
-    json_t *found = json_object();
-    struct group group;
-
-    group_read_resource(&group, cluster, drill->call, drill->order.resource);
+    tree_string(drill->result, "client", SURVEY("target"));
     TREE_EACH (member, drill->before, "members") {
-        const char *node = tree_get_text(member, "node");
-
-        if (!tree_get_flag(member, "sound") || tree_get_flag(member, "serves"))
-            continue;
-        const size_t errors = findings_count(found, SEVERITY_ERROR);
-        if (IS(drill, "switchover"))
-            move_check(&group, drill->call, found, node);
-        if (drill->target == NULL && !tree_get_flag(member, "nofailover") &&
-            findings_count(found, SEVERITY_ERROR) == errors)
-            drill->target = node;
-        if (drill->target != node || !tree_has(drill->result, "client"))
-            tree_string(drill->result, "client", node);
+        if (tree_get_flag(member, "sound") &&
+            !tree_get_flag(member, "serves") &&
+            !tree_is(member, "node", SURVEY("target")))
+            tree_string(drill->result, "client", tree_get_text(member, "node"));
     }
-    if (drill->target == NULL)
-        command_error("no standby can take over. %s",
-                      tree_get_text(tree_item(found, "findings", 0), "text"));
-    json_decref(found);
-    group_free(&group);
-    return drill->target != NULL ? COMMAND_GOOD : COMMAND_UNSAFE;
 }
 
 static int choose_address(struct drill *drill, const json_t *cluster)
@@ -179,42 +253,30 @@ static int choose_address(struct drill *drill, const json_t *cluster)
 static int plan(struct drill *drill, json_t *cluster)
 {
     const char *name = drill->order.name;
-    uint64_t spare;
 
     drill->from = BEFORE("primary");
     drill->term = tree_get_number(drill->before, "term");
-    group_each(cluster, drill->call, note_unwell, drill);
     if (tree_get_flag(drill->before, "site_standby"))
         return REFUSE("this site takes no writes; see hotwarm help site");
     if (!tree_is(drill->before, "state", "ok"))
-        tree_string(drill->before, "unwell", name);
-    if (tree_has(drill->before, "unwell"))
-        return REFUSE("%s is not ok; see hotwarm status", BEFORE("unwell"));
-    if (IS(drill, "fence") &&
-        !(fencing_is_enabled(cluster) && fencing_has_means(cluster)))
-        return REFUSE("the cluster has no fencing; see hotwarm doctor");
-    if (IS(drill, "fence") && !(corosync_spare_votes(&spare) && spare > 0))
-        return REFUSE("without %s, the quorum could be lost", drill->from);
-    if (IS(drill, "fence") && tree_is(cluster, "local", drill->from))
-        return REFUSE("this node would be fenced; type the command on another");
-    if (order_check(&drill->order) != 0 || choose_nodes(drill, cluster) != 0 ||
+        return REFUSE("%s is not ok; see hotwarm status", name);
+    if (order_check(&drill->order) != 0 || check_cluster(drill, cluster) != 0 ||
         choose_address(drill, cluster) != 0 ||
+        step(drill, BEFORE("nodes"), "drill-ping") != 0 ||
         step(drill, drill->from, "drill-check") != 0)
         return COMMAND_UNSAFE;
+    choose_client(drill);
     tree_string(drill->result, "from", drill->from);
     text_plain("While a client on %s writes to %s, the drill %s %s. All "
-               "connections to %s will end.%s",
+               "connections to %s will end.",
                RESULT("client"), RESULT("address"),
                IS(drill, "fence")
                    ? "reboots, with all that runs there, the node"
                : IS(drill, "crash") ? "kills the server on"
                                     : "moves the primary to",
-               IS(drill, "switchover") ? drill->target : drill->from, name,
-               cluster_is_asynchronous(drill->order.resource) &&
-                       !IS(drill, "switchover")
-                   ? " Replication is asynchronous, so your applications can "
-                     "lose their last writes."
-                   : "");
+               IS(drill, "switchover") ? SURVEY("target") : drill->from, name);
+    TREE_EACH (warning, drill->survey, "warnings")
+        text_plain("%s", json_string_value(warning));
     return COMMAND_GOOD;
 }
 
@@ -226,8 +288,8 @@ static int cause_fault(struct drill *drill)
     char *said;
 
     if (IS(drill, "switchover"))
-        return move_resource(drill->call, drill->order.resource, drill->target,
-                             timeout_s);
+        return move_resource(drill->call, drill->order.resource,
+                             SURVEY("target"), timeout_s);
     if (IS(drill, "crash"))
         return step(drill, drill->from, "drill-crash");
     const int code = run_tool_with_errors(
@@ -257,6 +319,8 @@ static void watch(const struct drill *drill, struct recovery *recovery)
         poll(NULL, 0, PAUSE_MS);
         json_t *now = look(drill);
 
+        recovery->moved |= *tree_get_text(now, "primary") != '\0' &&
+                           !tree_is(now, "primary", drill->from);
         if (tree_get_number(now, "term") > drill->term &&
             tree_get_flag(now, "redundant") && recovery->redundant_ms == 0)
             recovery->redundant_ms = ocf_now_ms() - began_ms;
@@ -293,6 +357,8 @@ static bool survives_fault(struct drill *drill)
     else if (caused)
         command_error("%s before the database was ok again; see hotwarm status",
                       ended == 0 ? "interrupted" : "the time ran out");
+    if (recovery->ok_ms > 0 && !recovery->moved)
+        text_plain("No standby took over: %s was promoted again.", drill->from);
     return caused && recovery->ok_ms > 0;
 }
 
@@ -311,14 +377,20 @@ static bool has_all_writes(struct drill *drill, const char *client)
 }
 
 /* The question may have waited for long. */
-static bool is_as_planned(const struct drill *drill)
+static bool is_as_planned(struct drill *drill)
 {
+    json_t *cluster = cluster_read(), *planned = json_deep_copy(drill->survey);
+    const bool safe = check_cluster(drill, cluster) == COMMAND_GOOD;
     json_t *now = look(drill);
-    const bool same =
-        is_whole(drill, now) && tree_get_number(now, "term") == drill->term;
+    const bool same = json_equal(planned, drill->survey) &&
+                      is_whole(drill, now) &&
+                      tree_get_number(now, "term") == drill->term;
 
     json_decref(now);
-    return !move_is_interrupted() && (same || FAIL("the cluster has changed"));
+    json_decref(planned);
+    json_decref(cluster);
+    return safe && !move_is_interrupted() &&
+           (same || FAIL("the cluster has changed"));
 }
 
 static int perform(struct drill *drill)
@@ -402,6 +474,7 @@ static int run_in(json_t *cluster, const struct call *call)
         drill.order.timeout_s = STEP_S;
         drill.result = json_pack("{ssss}", "name", drill.order.name, "fault",
                                  call->words[1]);
+        drill.survey = json_object();
         drill.before = look(&drill);
         if ((code = plan(&drill, cluster)) == 0 && given[CHECK] == NULL)
             code = perform(&drill);
@@ -413,6 +486,7 @@ static int run_in(json_t *cluster, const struct call *call)
         report_result("drill", drill.result, print);
     }
     json_decref(drill.before);
+    json_decref(drill.survey);
     order_close(&drill.order);
     return code;
 }

@@ -97,8 +97,8 @@ static void check_return(const struct group *group, json_t *result,
     }
 }
 
-void move_check(const struct group *group, const struct call *call,
-                json_t *result, const char *node)
+static void check_all(const struct group *group, const struct call *call,
+                      json_t *result, const char *node, bool stays)
 {
     const json_t *unclean = tree_find(group->tree, "members", "rule",
                                       rules[MEMBER_NODE_UNCLEAN].name);
@@ -109,7 +109,8 @@ void move_check(const struct group *group, const struct call *call,
     defects_add_findings(result, group->name, group->primary, DEFECTS_UNSAFE,
                          SEVERITY_ERROR);
     check_resource(group, result, node);
-    check_return(group, result, node);
+    if (stays)
+        check_return(group, result, node);
     TREE_EACH (other, group->cluster, "resources") {
         if (other == group->resource ||
             !move_check_moves_with(group->cluster, other, group->resource))
@@ -122,6 +123,18 @@ void move_check(const struct group *group, const struct call *call,
         check_resource(&with, result, node);
         group_free(&with);
     }
+}
+
+void move_check(const struct group *group, const struct call *call,
+                json_t *result, const char *node)
+{
+    check_all(group, call, result, node, true);
+}
+
+void move_check_failover(const struct group *group, const struct call *call,
+                         json_t *result, const char *node)
+{
+    check_all(group, call, result, node, false);
 }
 
 void move_check_statements(const struct group *group, json_t *result,

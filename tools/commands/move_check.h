@@ -19,6 +19,10 @@ bool move_check_has_recovered(const json_t *cluster, const json_t *resource);
 void move_check(const struct group *group, const struct call *call,
                 json_t *result, const char *node);
 
+/* The same for a failover, after which it may move back. */
+void move_check_failover(const struct group *group, const struct call *call,
+                         json_t *result, const char *node);
+
 /* Adds the list "statements" (facts/reports.h), and a finding for each: an error if `refuses`. */
 void move_check_statements(const struct group *group, json_t *result,
                            bool refuses);

@@ -1,4 +1,6 @@
 /* The client and the scratch data of hotwarm drill. */
+#include <string.h>
+
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/session.h"
 #include "agents/database/support/drill_step.h"
@@ -69,6 +71,9 @@ static bool open_conn(struct drill_link *link)
         /* With a copy's options, a commit would wait for no standby. */
         buf_printf(&text, "%s options='' hostaddr='' port=%u", own,
                    kind->port(session));
+        /* A node's certificate need not name the floating address. */
+        if (strstr(own, "verify-full") != NULL)
+            buf_printf(&text, " sslmode=verify-ca");
         add_quoted(&text, " host=", link->host, '\'', '\\');
         add_quoted(&text, " dbname=", link->database, '\'', '\\');
         link->settings = buf_text(&text);

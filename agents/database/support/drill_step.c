@@ -18,13 +18,14 @@
 #include "agents/database/support/run_dir.h"
 #include "lib/mem.h"
 
-enum { PAUSE_MS = 10, SYN_MS = 30, ANSWER_MS = 10000 };
+enum { PAUSE_MS = 10, SYN_MS = 30, SYN_MOST_MS = 900, ANSWER_MS = 10000 };
 enum { WRITERS = 4, WARM_UP = 50, NUMBERS = 1 << 20 };
 
 /* A file that the client's processes and the steps map. */
 struct journal {
     _Atomic uint64_t until_ms, last_ms, gap_ms;
     _Atomic unsigned next, count, newest_writer;
+    unsigned syn_us; /* how long a writer waits for the answer to its SYN */
     char why[DRILL_WHY_BYTES];
     bool acknowledged[NUMBERS];
 };
@@ -84,7 +85,7 @@ static void write_numbers(struct drill_link *link, struct journal *journal,
     unsigned number;
 
     link->deadline_ms = ocf_now_ms() + ANSWER_MS;
-    ualarm(1000 * SYN_MS, 1000 * SYN_MS);
+    ualarm(journal->syn_us, journal->syn_us);
     bool good = link->driver->open(link);
     ualarm(0, 0);
     keep_alive();
@@ -151,7 +152,11 @@ static bool start(struct drill_link *link, struct journal *journal,
                   uint64_t seconds)
 {
     const bool good = link->driver->open(link);
+    struct tcp_info info = {0};
 
+    find_socket(&info);
+    journal->syn_us =
+        MIN(MAX(1000U * SYN_MS, 3 * info.tcpi_rtt), 1000U * SYN_MOST_MS);
     snprintf(journal->why, sizeof journal->why, "no answer in time");
     journal->last_ms = ocf_now_ms();
     journal->until_ms = ocf_now_ms() + 1000 * seconds;
@@ -229,6 +234,8 @@ static int run(const struct order_call *call)
     bool good;
 
     signal(SIGPIPE, SIG_IGN);
+    if (strcmp(call->name, "drill-ping") == 0)
+        return 0;
     if (strcmp(call->name, "drill-crash") == 0)
         return program_signal(call->ocf, "KILL");
     if (strcmp(call->name, "drill-check") == 0)

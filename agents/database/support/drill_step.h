@@ -3,6 +3,7 @@
  * WHAT
  *   Every step takes HOST USER PASSWORD DATABASE SECONDS. Without a USER, the driver has its own login.
  *
+ *      drill-ping     any        does nothing; an older hotwarm fails
  *      drill-check    primary    whether the scratch data can be created; changes nothing
  *      drill-create   primary    replaces the scratch data
  *      drill-start    standby    starts the client, which writes numbers to HOST for at most SECONDS
