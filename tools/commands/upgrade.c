@@ -8,6 +8,7 @@
 #include "lib/buf.h"
 #include "tools/commands/confirm.h"
 #include "tools/commands/ready.h"
+#include "tools/facts/lines.h"
 #include "tools/order/order.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
@@ -70,7 +71,9 @@ static bool is_delayed(const struct upgrade *upgrade, const char *node)
 {
     const struct record_node *entry = record_get(&upgrade->record, node);
 
-    return entry != NULL && entry->delay_s > 0;
+    return (entry != NULL && entry->delay_s > 0) ||
+           node_list_has(cluster_parameter(upgrade->order.resource, "delayed"),
+                         node);
 }
 
 static bool may_be_promoted(const struct upgrade *upgrade, const char *node)
@@ -418,7 +421,7 @@ static int convert(struct upgrade *upgrade, const json_t *primary, uint64_t to)
         if (answer != primary && count < RECORD_NODES + 2)
             words[count++] = tree_get_text(answer, "node");
     }
-    puts("Upgrading:");
+    puts("Upgrading, which goes on even if this command is interrupted:");
     const int code = perform(upgrade, node, words);
 
     if (tree_has(primary, "pause_ms"))
@@ -515,6 +518,10 @@ static int go_back(struct upgrade *upgrade)
             return REFUSE("%s lacks the data, programs or configuration of an "
                           "older version; a new node has to be removed first",
                           node);
+        if (tree_has(answer, "restored"))
+            return REFUSE(
+                "%s has a restored copy; first type: hotwarm backup %s discard",
+                node, upgrade->name);
         if (!tree_is(answer, "kept", "") && may_be_promoted(upgrade, node) &&
             (source == NULL || strcmp(node, primary) == 0))
             source = answer;
@@ -549,12 +556,32 @@ static int go_back(struct upgrade *upgrade)
     return conclude(upgrade);
 }
 
+/* Afterwards, a node overrides only the value that its server was started with (pgsql/versions.h). */
+static int check_pending(const struct upgrade *upgrade, const char *name,
+                         const char *key)
+{
+    const char *given = cluster_parameter(upgrade->order.resource, name);
+
+    TREE_EACH (answer, upgrade->answers, "nodes") {
+        if (number_in(answer, "other") > 0 &&
+            lines_has_word(tree_get_text(answer, "pending"), name) &&
+            strstr(given, tree_get_text(answer, key)) == given)
+            return REFUSE("the next start would use %s=%s, which belongs to "
+                          "version %" PRIu64 "; first set that parameter back",
+                          name, given, upgrade->other);
+    }
+    return COMMAND_GOOD;
+}
+
 static int finish(struct upgrade *upgrade)
 {
     int code = await_standbys(upgrade, false);
 
     if (code != COMMAND_GOOD)
         return code;
+    if (check_pending(upgrade, "pgctl", "other_pgctl") ||
+        check_pending(upgrade, "config", "other_config"))
+        return COMMAND_UNSAFE;
     TREE_EACH (answer, upgrade->answers, "nodes") {
         if (number_in(answer, "other") > 0)
             say(upgrade,

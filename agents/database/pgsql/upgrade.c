@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "agents/common/paths.h"
+#include "agents/common/started.h"
 #include "agents/database/fast/fast.h"
 #include "agents/database/node/events.h"
 #include "agents/database/node/pooler.h"
@@ -78,6 +79,7 @@ static bool exchange(struct pgsql_session *session,
             versions->other.number, versions->other.data);
     versions->used = versions->other;
     versions->other = used;
+    SET(versions->exchanged, "1");
     session->found = false;
     process_end(session->ocf, PROCESS_PULSE);
     unit_end(session->ocf);
@@ -209,7 +211,8 @@ static bool run_script(const struct order_call *call,
 
     ARGV_ADD(&argv, "hotwarm-postgresql", "upgrade", verb, used->bin,
              used->data, used->config, other->bin, other->data, other->config,
-             other->number, other->origin, limit_s != NULL ? limit_s : "0");
+             other->number, other->origin, limit_s != NULL ? limit_s : "0",
+             ocf_instance(call->ocf));
     argv_add_text(&argv, ocf_text(call->ocf, PGSQL_START_OPT));
     code = limit_s != NULL
                ? pgsql_script_run(&session->paths,
@@ -298,6 +301,10 @@ static int run_state(const struct order_call *call)
     printf("version %s\nother %s\nother_data %s\nkept %s\n",
            outdated ? versions.other.number : versions.used.number,
            unused->number, unused->data, versions.kept);
+    printf("other_pgctl %s/\nother_config %s\npending %s\n", unused->bin,
+           unused->config, started_pending());
+    if (pgsql_paths_can(versions.used.data, PGSQL_FILE("restore"), F_OK))
+        puts("restored yes");
     return 0;
 }
 
@@ -386,6 +393,8 @@ static int run_prepare(const struct order_call *call)
         return ORDER_STEP_FAIL("an earlier release has started this server: "
                                "type hotwarm restart %s",
                                ocf_instance(call->ocf));
+    /* A power cut in the last upgrade may have left it. */
+    pgsql_paths_remove(&((struct pgsql_session *)call->context)->paths, UNUSED);
     name_other(&versions, call->words);
     return !(run_script(call, &versions, "check", NULL) &&
              pgsql_versions_write(call->ocf, &versions) &&

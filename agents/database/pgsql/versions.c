@@ -21,11 +21,11 @@
 
 static const struct line {
     size_t offset, size;
-} LINES[] = {LINE(pgctl),        LINE(pgdata),      LINE(config),
-             LINE(used.number),  LINE(used.origin), LINE(used.bin),
-             LINE(used.data),    LINE(used.config), LINE(other.number),
-             LINE(other.origin), LINE(other.bin),   LINE(other.data),
-             LINE(other.config), LINE(kept),        {0, 0}};
+} LINES[] = {
+    LINE(pgctl),        LINE(pgdata),       LINE(config),    LINE(used.number),
+    LINE(used.origin),  LINE(used.bin),     LINE(used.data), LINE(used.config),
+    LINE(other.number), LINE(other.origin), LINE(other.bin), LINE(other.data),
+    LINE(other.config), LINE(kept),         LINE(exchanged), {0, 0}};
 
 static const char *name_file(const struct ocf *ocf, char name[NAME_MAX])
 {
@@ -73,7 +73,10 @@ bool pgsql_versions_write(const struct ocf *ocf,
     for (const struct line *line = LINES + 3; line->size > 0; line++)
         buf_printf(&text, "%s\n", (const char *)versions + line->offset);
     mkdir(dir.path, 0755);
-    rc = smallfile_write(&dir, name_file(ocf, name), buf_text(&text));
+    name_file(ocf, name);
+    rc = versions->other.number[0] == '\0' && versions->exchanged[0] == '\0'
+             ? smallfile_remove(&dir, name)
+             : smallfile_write(&dir, name, buf_text(&text));
     buf_free(&text);
     return rc == 0 || OCF_FAIL(ocf, false, "cannot write %s/%s: %s", dir.path,
                                name, result_text(rc));

@@ -27,13 +27,14 @@ struct pgsql_versions {
     char config[PGSQL_PATHS_BYTES];
     struct pgsql_version used, other;
     char kept[POSITION_TEXT_BYTES]; /* of `other`, if it is a way back; or "" */
+    char exchanged[2]; /* "1": the node has changed its version at some time */
 };
 
 /* False, with all texts empty: there is no file, or pgdata names other data by now. */
 bool pgsql_versions_read(const struct ocf *ocf,
                          struct pgsql_versions *versions);
 
-/* False with a reason. */
+/* Removes the file if there is only the original installation. False with a reason. */
 bool pgsql_versions_write(const struct ocf *ocf,
                           const struct pgsql_versions *versions);
 
