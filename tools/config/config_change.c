@@ -212,11 +212,23 @@ static bool is_own(const struct order *order)
 
 static int begin_own(struct order *order)
 {
-    char command[GROUP_KEY_BYTES];
+    const struct call *call = order->call;
+    struct buf command = {0};
 
-    snprintf(command, sizeof command, "hotwarm config %s continue",
-             order->name);
-    return order_begin(order, command);
+    buf_printf(&command, "hotwarm config %s continue", order->name);
+    for (size_t i = 0; i < call->command->option_count; i++) {
+        const char *name = call->command->options[i].name,
+                   *value = call->given[i];
+
+        if (value != NULL &&
+            lines_has_word("no-restart long-statements without-redundancy",
+                           name))
+            buf_printf(&command, " --%s%s%s", name, *value != '\0' ? "=" : "",
+                       value);
+    }
+    const int code = order_begin(order, buf_text(&command));
+    buf_free(&command);
+    return code;
 }
 
 static void prepare_note(struct order *order, const char *key, const char *text)
@@ -395,7 +407,8 @@ static void note_pending(struct config_change *change)
     struct group group;
 
     group_read_now(&group, order->call, order->name, false);
-    if (change->no_restart ||
+    /* The status would also compare one node's new pg_hba.conf with another's old one. */
+    if (change->no_restart || strcmp(change->words[0], "settings") != 0 ||
         tree_count(group.tree, "members", "pending_restart") > 0)
         reports_refresh(&group, order->call->run_dir, true);
     TREE_EACH (member, group.tree, "members") {
@@ -413,7 +426,8 @@ static int roll_out(struct config_change *change)
     int code = IS(change, UNDOES) ? COMMAND_FAILED : restart(change);
 
     tree_string(change->result, "verdict", "unfinished");
-    if (code == COMMAND_UNSAFE && !any_is(change, "applied"))
+    if (code == COMMAND_UNSAFE && !change->order->resumes &&
+        !any_is(change, "applied"))
         return end(change, "refused") == COMMAND_GOOD ? code : COMMAND_FAILED;
     EACH_NODE (change) {
         if (code == COMMAND_GOOD && !IS(change, OF("restarted", node))) {

@@ -104,6 +104,14 @@ static int look(void *context, struct config_setting *setting)
         printf("note\tNo loaded library knows %s, so its spelling is not "
                "checked.\n",
                name);
+    /* The command shows only the notes of config-check. */
+    if (ocf_given(session->ocf, PGSQL_BACKUP_EVERY) &&
+        (value == NULL ? config_step_matches("archive_@(mode|command)", name)
+         : strcmp(name, "archive_mode") == 0
+             ? !config_step_matches("@(on|always)", value)
+             : strcmp(name, "archive_command") == 0 &&
+                   strstr(value, "pgbackrest") == NULL))
+        printf("note\tWithout the present %s, backups will fail.\n", name);
     setting->restarts = pgsql_conn_number(conn, "restarts") == 1 || commits;
     setting->pending = pgsql_conn_number(conn, "pending_restart") == 1;
     if (pgsql_conn_number(conn, "passed") == 1 ||

@@ -216,6 +216,8 @@ static int check_setting(struct job *job, bool changed)
     if (*place != '\0' && strstr(place, job->file.path) != place)
         printf("note\t%s is also set in %s, which no longer counts.\n", name,
                place);
+    if (!resets && config_step_matches("'*'", setting->value))
+        printf("note\tThe quotes become part of the value of %s.\n", name);
     if (setting->restarts && (changed || setting->pending) &&
         !is_in_force(setting))
         printf("restart\t%s\n", name);
