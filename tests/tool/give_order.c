@@ -1,5 +1,5 @@
 /* give-order KIND CALL...: calls tools/order/order.h for the database db, until a call fails.
- * A CALL is begin, finish, hurry, impatient, note TEXT, noted, or step NODES WORD... */
+ * A CALL is begin, finish, hurry, impatient, override, note TEXT, noted, or step NODES WORD... */
 #include <string.h>
 
 #include "agents/common/paths.h"
@@ -43,6 +43,8 @@ int main(int argc, char **argv)
             order.timeout_s = 1;
         else if (strcmp(*argv, "impatient") == 0)
             order.patience_ms = 100;
+        else if (strcmp(*argv, "override") == 0)
+            order.overrides = true;
         else if (strcmp(*argv, "note") == 0)
             code = order_note(&order, "text", *++argv);
         else

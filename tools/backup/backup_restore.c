@@ -15,7 +15,7 @@
 #include "tools/output/report.h"
 #include "tools/output/text.h"
 
-enum { WAIT_MS = 600000 };
+enum { WAIT_MS = 600000, TIMELINE_BYTES = 16 };
 
 static int read_record(struct backup *backup, struct record *record)
 {
@@ -26,6 +26,24 @@ static int read_record(struct backup *backup, struct record *record)
                : report_failure(COMMAND_UNDECIDED,
                                 "the record of %s cannot be read: %s",
                                 order->name, order->store.why);
+}
+
+static bool may_run(const json_t *cluster, const json_t *resource,
+                    const char *node)
+{
+    return strcmp(cluster_node_state(cluster, node), "online") == 0 &&
+           cluster_ban(cluster, resource, node) == NULL;
+}
+
+/* Only the chosen node keeps its old data. So without a primary, those with the last commits come first. */
+static int rank_data(const struct backup *backup, const struct record *record,
+                     const char *node)
+{
+    const struct record_node *entry = record_get(record, node);
+
+    if (*backup->primary != '\0' || entry == NULL)
+        return 0;
+    return strcmp(node, record->primary) == 0 ? 2 : entry->member;
 }
 
 /* A standby spares the primary. 0: the node will not do. */
@@ -45,14 +63,15 @@ static int rank(const struct backup *backup, const struct record *record,
     if (backup->given[BACKUP_REPLACE] != NULL &&
         (tree_get_flag(member, "nofailover") || tree_has(member, "delay_s") ||
          (!current && !order->resumes && *backup->primary != '\0') ||
-         strcmp(cluster_node_state(order->cluster, node), "online") != 0 ||
-         cluster_ban(order->cluster, order->resource, node) != NULL))
+         !may_run(order->cluster, order->resource, node)))
         return 0;
     return 1 + tree_is(order->cluster, "local", node) +
            2 * (strcmp(node, backup->primary) != 0) + 4 * current +
-           8 * (backup->given[BACKUP_TO] != NULL &&
-                tree_has(member, "restored_to")) +
-           16 * (strcmp(node, order_noted(order, "node")) == 0);
+           16 * (backup->given[BACKUP_TO] != NULL &&
+                 tree_has(member, "restored_to")) +
+           (backup->given[BACKUP_REPLACE] != NULL ? 32 : 2) *
+               rank_data(backup, record, node) +
+           128 * (strcmp(node, order_noted(order, "node")) == 0);
 }
 
 static int choose_node(struct backup *backup)
@@ -91,25 +110,37 @@ static int choose_node(struct backup *backup)
                           order->name, order->name);
 }
 
-/* The primary first names its timeline; with a `point`, it also archives its latest WAL. An earlier time
- * may be in the archive even if that fails. */
+/* The primary, if any, names its timeline; with a `point`, it also archives its latest WAL. */
+static int flush(struct backup *backup, const char *point, bool needed,
+                 char source[TIMELINE_BYTES])
+{
+    struct order *order = &backup->order;
+
+    *source = '\0';
+    if (*backup->primary == '\0')
+        return COMMAND_GOOD;
+    order->quiet = !needed;
+    order->timeout_s = WAIT_MS / 1000;
+    const int code = ORDER_STEP(order, backup->primary, "backup-flush", point);
+
+    order->quiet = false;
+    if (code != COMMAND_GOOD && !needed && point != NULL)
+        text_plain("The archive may lack the latest commits: %s",
+                   order->answers[0].text);
+    snprintf(source, TIMELINE_BYTES, "%s", backup_answer(backup, "source"));
+    return needed ? code : COMMAND_GOOD;
+}
+
+/* An earlier time may be in the archive even if the flush fails. */
 static int run_step(struct backup *backup, const char *step, const char *point)
 {
     struct order *order = &backup->order;
-    char source[16] = "";
-    int code;
+    char source[TIMELINE_BYTES];
+    int code =
+        flush(backup, point, strcmp(backup->target, "latest") == 0, source);
 
-    if (*backup->primary != '\0') {
-        order->quiet = strcmp(backup->target, "latest") != 0;
-        code = ORDER_STEP(order, backup->primary, "backup-flush", point);
-        if (code != COMMAND_GOOD && !order->quiet)
-            return code;
-        if (code != COMMAND_GOOD && point != NULL)
-            text_plain("The archive may lack the latest commits: %s",
-                       order->answers[0].text);
-        order->quiet = false;
-        snprintf(source, sizeof source, "%s", backup_answer(backup, "source"));
-    }
+    if (code != COMMAND_GOOD)
+        return code;
     if (point != NULL)
         order->timeout_s = BACKUP_LONG_S;
     code = ORDER_STEP(order, tree_get_text(backup->result, "node"), step,
@@ -208,19 +239,68 @@ static int adopt(struct backup *backup, const char *node)
                           node, order->name);
 }
 
+static int check_replace(struct backup *backup, const json_t *cluster)
+{
+    struct order *order = &backup->order;
+    const json_t *resource = cluster_resource(cluster, order->name);
+
+    TREE_EACH (node, cluster, "nodes") {
+        const char *name = tree_get_text(node, "name");
+
+        if (tree_is(node, "state", "unclean") ||
+            !cluster_is_managed_on(cluster, resource, name))
+            return report_failure(COMMAND_UNSAFE,
+                                  "Pacemaker cannot stop %s on %s; end the "
+                                  "maintenance, or fence that node",
+                                  order->name, name);
+    }
+    return backup->given[BACKUP_CHECK] != NULL ? order_check(order)
+                                               : order_hold(order);
+}
+
+/* The restore may have taken hours. Also finds the present primary. */
+static int check_again(struct backup *backup, const char *node)
+{
+    json_t *cluster = cluster_read();
+    const json_t *resource = cluster_resource(cluster, backup->order.name);
+    const int code =
+        resource != NULL && tree_get_flag(cluster, "live") &&
+                may_run(cluster, resource, node)
+            ? check_replace(backup, cluster)
+            : report_failure(
+                  COMMAND_UNSAFE,
+                  "%s can no longer take over; type the command again", node);
+    struct group now;
+
+    if (code == COMMAND_GOOD) {
+        group_read_resource(&now, cluster, backup->order.call, resource);
+        snprintf(backup->primary, sizeof backup->primary, "%s",
+                 tree_get_text(now.primary, "node"));
+        group_free(&now);
+    }
+    json_decref(cluster);
+    return code;
+}
+
 static int swap(struct backup *backup, const char *node)
 {
     struct order *order = &backup->order;
+    char source[TIMELINE_BYTES];
     int code = run_step(backup, "backup-restore", backup->token);
 
-    if (code != COMMAND_GOOD)
+    if (code != COMMAND_GOOD ||
+        (code = check_again(backup, node)) != COMMAND_GOOD)
         return code;
-    text_plain("Stopping %s on all nodes.", order->name);
+    flush(backup, backup->token, false, source);
+    order->timeout_s = BACKUP_LONG_S;
+    text_plain("Stopping %s on all nodes. If this command is interrupted, "
+               "repeat it, or type: hotwarm backup %s discard",
+               order->name, order->name);
     if (order_note(order, "author", "") || order_note(order, "node", node) ||
         order_note(order, "target", backup->target) ||
         order_begin_as_typed(order) || stop_all(order))
         return COMMAND_FAILED;
-    code = ORDER_STEP(order, node, "backup-replace", backup->target);
+    code = ORDER_STEP(order, node, "backup-replace", backup->target, source);
     if (code == COMMAND_GOOD)
         return order_note(order, "kept", backup_answer(backup, "kept")) ||
                order_note(order, "author", backup_answer(backup, "author"));
@@ -235,22 +315,30 @@ static int swap(struct backup *backup, const char *node)
     return code;
 }
 
-static int check_replace(struct backup *backup)
+static void warn(const struct backup *backup, const char *node)
 {
-    struct order *order = &backup->order;
+    const struct order *order = &backup->order;
 
-    TREE_EACH (node, order->cluster, "nodes") {
-        const char *name = tree_get_text(node, "name");
-
-        if (tree_is(node, "state", "unclean") ||
-            !cluster_is_managed_on(order->cluster, order->resource, name))
-            return report_failure(COMMAND_UNSAFE,
-                                  "Pacemaker cannot stop %s on %s; end the "
-                                  "maintenance, or fence that node",
-                                  order->name, name);
-    }
-    return backup->given[BACKUP_CHECK] != NULL ? order_check(order)
-                                               : order_hold(order);
+    text_paragraph(
+        TEXT_BAD, "Loss: ",
+        "%s then restarts without all later commits, also those made "
+        "during the restore, and without "
+        "replication slots and the rows of unlogged tables. Until a "
+        "standby has the restored data, there is no redundancy, "
+        "and with sync_strict writes wait. Delayed standbys and a second "
+        "site need them too. %s keeps its old data.",
+        order->name, node);
+    if (backup->given[BACKUP_REPOSITORY] != NULL ||
+        !tree_has(order->parameters, "backup_every"))
+        text_paragraph(TEXT_BAD, "Warning: ",
+                       "This writes to the repository. If the backups are of "
+                       "another cluster, that cluster must be gone, or the "
+                       "repository must be a copy.");
+    if (!order->resumes && tree_has(backup->group.tree, "order"))
+        text_paragraph(
+            TEXT_BAD, "Warning: ",
+            "This abandons the unfinished hotwarm %s, without undoing it.",
+            tree_get_text(backup->group.tree, "order"));
 }
 
 static int replace(struct backup *backup, const char *node, bool swapped)
@@ -268,14 +356,15 @@ static int replace(struct backup *backup, const char *node, bool swapped)
     text_plain("%s has its primary on %s.", order->name, backup->primary);
     const bool is_set_up = tree_has(order->parameters, "backup_every");
 
+    /* --repository names only where the data came from. */
+    tree_string(order->parameters, "restore_command",
+                cluster_parameter(order->resource, "restore_command"));
     /* A full one would expire the backups that a second try needs. */
     if (!is_set_up || backup_run(backup, "diff") != COMMAND_GOOD)
-        tree_text(backup->result, "command", "hotwarm backup %s %s%s%s",
-                  order->name, is_set_up ? "run" : "setup",
-                  backup->given[BACKUP_REPOSITORY] ? " --repository " : "",
-                  backup->given[BACKUP_REPOSITORY]
-                      ? backup->given[BACKUP_REPOSITORY]
-                      : "");
+        tree_text(
+            backup->result, "command", "hotwarm backup %s %s", order->name,
+            is_set_up && backup->given[BACKUP_REPOSITORY] == NULL ? "run"
+                                                                  : "setup");
     tree_text(backup->result, "summary",
               "%s has the restored data, which the other nodes now take. The "
               "old data stay on %s until you delete %s%s",
@@ -331,8 +420,10 @@ int backup_restore(struct backup *backup)
         tree_text(order->parameters, "restore_command", "%s --repo1-path=%s",
                   cluster_parameter(order->resource, "restore_command"),
                   backup->given[BACKUP_REPOSITORY]);
+    /* Another order may need a primary to finish. */
+    order->overrides = *backup->primary == '\0';
     if (code == COMMAND_GOOD && replaces)
-        code = check_replace(backup);
+        code = check_replace(backup, order->cluster);
     if (code == COMMAND_GOOD && !swapped)
         code = run_step(backup, "backup-plan", NULL);
     if (code != COMMAND_GOOD)
@@ -342,15 +433,7 @@ int backup_restore(struct backup *backup)
                    node, tree_get_text(backup->result, "label"),
                    backup->target);
     if (replaces)
-        text_paragraph(
-            TEXT_BAD, "Loss: ",
-            "%s then restarts without all later commits, also those made "
-            "during the restore, and without "
-            "replication slots and the rows of unlogged tables. Until a "
-            "standby has the restored data, there is no redundancy, "
-            "and with sync_strict writes wait. Delayed standbys and a second "
-            "site need them too. %s keeps its old data.",
-            order->name, node);
+        warn(backup, node);
     if (backup->given[BACKUP_CHECK] != NULL)
         return code;
     return replaces ? replace(backup, node, swapped)
@@ -365,6 +448,7 @@ int backup_discard(struct backup *backup)
 
     if (code != COMMAND_GOOD || backup->given[BACKUP_CHECK] != NULL)
         return code;
+    order->overrides = true;
     if (order_hold(order) != COMMAND_GOOD)
         return COMMAND_UNSAFE;
     if (order->resumes) {

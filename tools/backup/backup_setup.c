@@ -4,6 +4,7 @@
 
 #include "tools/backup/backup.h"
 #include "tools/config/config_change.h"
+#include "tools/facts/reports.h"
 #include "tools/output/report.h"
 #include "tools/setup/setup_cib.h"
 
@@ -87,6 +88,16 @@ static int set_parameters(const struct order *order, json_t *changes)
     return code;
 }
 
+/* Until then, the status says that there is no backup. */
+static void await_report(const struct order *order)
+{
+    struct group group;
+
+    group_read_now(&group, order->call, order->name, false);
+    reports_refresh(&group, order->call->run_dir, false);
+    group_free(&group);
+}
+
 static int apply(struct backup *backup, const struct plan *plan)
 {
     struct order *order = &backup->order;
@@ -108,6 +119,7 @@ static int apply(struct backup *backup, const struct plan *plan)
     if (backup_await_primary(backup) || backup_run(backup, "first"))
         return COMMAND_FAILED;
     backup_take(backup, "label");
+    await_report(order);
     tree_text(backup->result, "summary",
               "%s archives its WAL, and has the backup %s (backup_every=%s). "
               "%sNow try a restore:",

@@ -11,6 +11,7 @@
 #include "tools/facts/failovers.h"
 #include "tools/facts/retained.h"
 #include "tools/facts/sites.h"
+#include "tools/facts/unfinished.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
 
@@ -163,6 +164,7 @@ static void print(const json_t *result)
 
     text_plain("%s", tree_get_text(result, "summary"));
     text_warnings(result);
+    unfinished_print(result);
     if (last != NULL)
         text_plain("Last failover: %s, to %s, when %s %s.",
                    tree_get_text(last, "time"), tree_get_text(last, "to"),

@@ -66,14 +66,19 @@ void unfinished_take(const struct group *group, const char *run_dir)
 
 void unfinished_print(const json_t *tree)
 {
-    const char *name = tree_get_text(tree, "name"),
-               *kind = tree_get_text(tree, "order");
+    const char *name = tree_get_text(tree, "name");
+    const bool replaces = tree_is(tree, "order", "restore");
+    const char *kind = replaces ? "backup" : tree_get_text(tree, "order");
 
     if (tree_has(tree, "order_command")) {
         text_paragraph(TEXT_DOUBTFUL, "! ",
                        "%s: hotwarm %s is unfinished. To continue, type:", name,
                        kind);
         printf("    %s\n", tree_get_text(tree, "order_command"));
+        if (replaces)
+            printf("  To give it up, and start the database:\n    hotwarm "
+                   "backup %s discard\n",
+                   name);
     } else if (*kind != '\0') {
         text_plain("%s: hotwarm %s is in progress.", name, kind);
     }

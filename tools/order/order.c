@@ -93,7 +93,7 @@ int order_check(struct order *order)
     if (strcmp(order->kind, "leave") != 0 &&
         *cluster_parameter(order->resource, HANDBACK_PARAMETER) != '\0')
         tree_text(other, "command", "hotwarm leave %s", order->name);
-    else if (!order->resumes && !order->begun)
+    else if (!order->resumes && !order->begun && !order->overrides)
         unfinished_parse(order->resource, order->stored, other);
     if (tree_has(other, "command"))
         code =

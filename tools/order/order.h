@@ -54,7 +54,9 @@ struct order {
     json_t *parameters;   /* what the agents get: a copy of the resource's */
     uint64_t timeout_s;   /* then a step is killed; 600 */
     uint64_t patience_ms; /* then a silent node is ORDER_LOST; 20 s */
-    bool quiet;           /* a step's progress and failures are not printed */
+    bool
+        overrides; /* another kind's unfinished order is ignored, and order_begin replaces it */
+    bool quiet; /* a step's progress and failures are not printed */
 
     /* Of the last step, in the order of its nodes. */
     struct order_answer answers[RECORD_NODES];

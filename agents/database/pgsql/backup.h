@@ -19,7 +19,7 @@
 #include "agents/database/report/details.h"
 #include "agents/database/support/order_step.h"
 
-/* backup-VERB, for the script's verbs. backup-replace takes only TIME. */
+/* backup-VERB, for the script's verbs. backup-replace takes only TIME and SOURCE. */
 extern const struct order_step pgsql_backup_steps[];
 
 /* In a recurring monitor. */
