@@ -31,6 +31,12 @@ const char *paths_supervise(void)
     return "/bin/true";
 }
 
+const char *paths_libexec(const char *name)
+{
+    (void)name;
+    return "/nonexistent/program";
+}
+
 const char *paths_corosync_conf(void)
 {
     return "/nonexistent/corosync.conf";

@@ -19,7 +19,7 @@ AM_DEFAULT_SOURCE_EXT = .c
 LDADD = libunit.a $(daemon_libs) $(CMOCKA_LIBS)
 
 unit_tools = $(tool_libs) $(CMOCKA_LIBS)
-unit_agents = $(agent_libs) $(CMOCKA_LIBS)
+unit_agents = $(agent_libs) libpaths.a $(CMOCKA_LIBS)
 tests_unit_agents_database_flow_test_placement_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS)
 tests_unit_agents_database_flow_test_placement_LDADD = $(unit_agents) $(XML_LIBS)
 tests_unit_agents_database_fast_test_resident_core_LDADD = $(CMOCKA_LIBS)
@@ -29,7 +29,6 @@ tests_unit_agents_database_node_test_role_SOURCES = tests/unit/agents/database/n
 tests_unit_agents_database_node_test_turn_SOURCES = tests/unit/agents/database/node/test_turn.c tests/ocf/paths.c
 tests_unit_lib_test_ocf_LDADD = $(unit_agents)
 tests_unit_lib_test_overdue_LDADD = $(unit_agents)
-tests_unit_agents_database_redis_test_redis_persistence_LDADD = $(unit_agents) libpaths.a
 tests_unit_lib_test_tally_LDADD = libocf.a libevents.a $(LDADD)
 tests_unit_supervise_test_supervise_LDADD = $(supervise_libs) $(CMOCKA_LIBS)
 
