@@ -8,7 +8,7 @@ RECOVERS = re.compile("database system was (interrupted|not properly)|InnoDB: St
 RECOVERED = re.compile("consistent recovery state reached|[Rr]eady (to accept|for connections)")
 
 # A fault is (node, name). These take the node's vote, its server, or its membership.
-AWAY = {"off", "freeze", "cut", "standby", "kill corosync", "pause corosync"}
+AWAY = {"off", "freeze", "cut", "standby", "remove", "kill corosync", "pause corosync"}
 NO_VOTE = AWAY | {"pause hotwarmd"}
 STUCK = {"stall", "pause server"}
 NO_SERVER = AWAY | STUCK
@@ -40,8 +40,10 @@ class Situation:
     def take_event(self, words):
         """A fault, or its repair in tests/cluster/lib/events."""
         match words:
-            case ["power" | "freeze" | "cut" | "loss" | "stall" | "standby" as verb, nodes, *_]:
+            case ["power" | "freeze" | "cut" | "loss" | "stall" | "standby" | "remove" as verb, nodes, *_]:
                 self.begin(nodes, verb)
+            case ["add_again", node]:
+                self.end(node, "remove")
             case ["oneway", pair, *_]:
                 self.begin(pair, "oneway")
                 self.broken_pairs.add(frozenset(pair.split("+")))
@@ -72,7 +74,7 @@ class Situation:
             case "EVENT", words:
                 self.take_event(words)
             case "POWER", [node, "off"]:
-                self.end(node, *({name for _, name in self.faults} - {"cut", "loss", "oneway", "standby"}), "off")
+                self.end(node, *({name for _, name in self.faults} - {"cut", "loss", "oneway", "standby", "remove"}), "off")
                 self.faults.add((node, "off"))
                 self.rebooted.add(node)
                 self.recovering.discard(node)
