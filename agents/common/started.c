@@ -12,6 +12,7 @@
 
 #define RESOURCE "OCF_RESOURCE_INSTANCE"
 #define PENDING "OCF_HOTWARM_PENDING"
+#define NEXT "OCF_HOTWARM_NEXT_%s"
 #define OUTDATED "OCF_HOTWARM_OUTDATED"
 
 static const char *variable(const char *name)
@@ -60,7 +61,7 @@ static const char *or_default(const struct ocf_param *param, const char *value)
 static bool compare(const struct buf *values, const struct ocf_param *param,
                     bool restores, struct buf *names)
 {
-    char name[NAME_MAX];
+    char name[NAME_MAX], next[NAME_MAX];
     const char *now = or_default(param, given(param, name));
     const size_t len = strlen(param->name);
 
@@ -72,8 +73,11 @@ static bool compare(const struct buf *values, const struct ocf_param *param,
             strcmp(or_default(param, line + len + 1), now) == 0)
             continue;
         buf_printf(names, "%s%s", names->len > 0 ? " " : "", param->name);
-        if (restores)
+        if (restores) {
+            snprintf(next, sizeof next, NEXT, param->name);
+            setenv(next, now, 1);
             setenv(name, line + len + 1, 1);
+        }
         return true;
     }
     return false;
@@ -165,6 +169,14 @@ void started_end(const struct ocf_agent *agent, const char *action, int code)
 const char *started_pending(void)
 {
     return variable(PENDING);
+}
+
+const char *started_next(const char *parameter)
+{
+    char name[NAME_MAX];
+
+    snprintf(name, sizeof name, NEXT, parameter);
+    return getenv(name);
 }
 
 const char *started_outdated(void)

@@ -33,4 +33,7 @@ void started_note(const struct ocf *ocf);
 const char *started_pending(void);
 const char *started_outdated(void);
 
+/* The value that the next start gets; NULL unless that parameter is pending. */
+const char *started_next(const char *parameter);
+
 #endif

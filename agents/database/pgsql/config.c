@@ -10,6 +10,7 @@
 #include "agents/common/argv.h"
 #include "agents/common/as_user.h"
 #include "agents/common/paths.h"
+#include "agents/common/started.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/script.h"
 
@@ -246,8 +247,11 @@ uint64_t pgsql_config_stamp(const struct pgsql_paths *paths, uint64_t seed)
 {
     static char files[PGSQL_PATHS_CONF_BYTES];
     uint64_t stamp = add_version(paths, PGSQL_PATHS_AUTO_CONF, seed);
+    const char *next = started_next("start_opt");
     char *rest;
 
+    if (next != NULL)
+        stamp = XXH64(next, strlen(next), stamp);
     smallfile_read(&paths->dir, PGSQL_PATHS_ACCEPTED "/files", files,
                    sizeof files);
     for (const char *name = strtok_r(files, "\n", &rest); name != NULL;
@@ -280,6 +284,37 @@ static void report_rejected(const struct pgsql_paths *paths,
                         ": it was unreadable");
 }
 
+/* They may be meant for another pending file. False: there is no result. */
+static bool try_next_options(const struct pgsql_paths *paths, uint64_t until_ms,
+                             struct inspection *inspection)
+{
+    const char *next = started_next("start_opt"), *error = NULL;
+    const size_t len = strlen(paths->config);
+    struct argv argv = {0};
+    struct launch launch;
+    bool known = true;
+
+    if (next == NULL || started_next("config") != NULL)
+        return true;
+    ARGV_ADD(&argv, paths_libexec("hotwarm-postgresql"), "try_edited",
+             paths->bin, paths->data, paths->config, paths->config);
+    if (!argv_add_text(&argv, next))
+        error = "its quoting is invalid";
+    else if (launch_start_as(&launch, argv.words, paths->dir.uid, -1) != 0 ||
+             !launch_finish(&launch, until_ms) || launch.status > 1)
+        known = false;
+    else if (launch.status != 0)
+        error = launch.line;
+    argv_free(&argv);
+    if (error != NULL && strncmp(error, paths->config, len) == 0 &&
+        strstr(error, ": ") != NULL)
+        error = strstr(error, ": ") + 2;
+    if (error != NULL)
+        inspection_fail(inspection, PRECONDITION_CONFIGURATION,
+                        "the parameter start_opt: %s", error);
+    return known;
+}
+
 /* The settings are read before the check, so that a later error is not saved. */
 bool pgsql_config_inspect(const struct pgsql_paths *paths,
                           struct pgsql_conn *conn, uint64_t until_ms,
@@ -294,7 +329,8 @@ bool pgsql_config_inspect(const struct pgsql_paths *paths,
         (launch.status == 0 || !pgsql_paths_has_accepted(paths)))
         save(paths, PGSQL_PATHS_SETTINGS, &text);
     buf_free(&text);
-    if (!checked)
+    if (!checked ||
+        (launch.status == 0 && !try_next_options(paths, until_ms, inspection)))
         return false;
     inspection_checked(inspection, PRECONDITION_CONFIGURATION);
     if (launch.status != 0)
