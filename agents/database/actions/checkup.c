@@ -1,5 +1,7 @@
 #include "agents/database/actions/checkup.h"
 
+#include <errno.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -31,6 +33,31 @@ static void check_parameters(struct inspection *inspection,
     inspection_checked(inspection, row);
     if (*changed != '\0')
         inspection_fail(inspection, row, PRECONDITION_CHANGE "%s", changed);
+}
+
+/* Of pgctl, only the directory counts. mysqld_safe is never run. */
+static void check_pending_paths(struct inspection *inspection)
+{
+    static const char *const names[] = {"config", "bin", "binary", "pgctl",
+                                        "passwd_file"};
+    char path[PATH_MAX];
+    struct stat info;
+
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        const char *next = started_next(names[i]);
+
+        if (next == NULL || *next != '/' || fnmatch("*_safe", next, 0) == 0)
+            continue;
+        if (strcmp(names[i], "pgctl") == 0)
+            snprintf(path, sizeof path, "%.*s/postgres",
+                     (int)(strrchr(next, '/') - next), next);
+        else
+            snprintf(path, sizeof path, "%s", next);
+        if (stat(path, &info) != 0 && (errno == ENOENT || errno == ENOTDIR))
+            inspection_fail(inspection, PRECONDITION_CONFIGURATION,
+                            "the parameter %s: %s does not exist", names[i],
+                            path);
+    }
 }
 
 static void check_site_secret(const struct ocf *ocf,
@@ -104,6 +131,7 @@ static void inspect(const struct action *action, struct inspection *inspection)
     if (inspection_is_due(inspection, PRECONDITION_DISK_SPACE))
         check_disks(action, inspection);
     ports_inspect(action, inspection);
+    check_pending_paths(inspection);
     inspection_conclude(
         inspection,
         failover->driver->inspect == NULL ||

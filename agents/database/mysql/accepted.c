@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "agents/common/paths.h"
+#include "agents/common/started.h"
 #include "agents/database/mysql/error_log.h"
 #include "agents/database/mysql/option_files.h"
 #include "agents/database/mysql/overrides.h"
@@ -26,6 +27,7 @@ enum { KEPT_BYTES = 1 << 20, WHY_BYTES = PRECONDITION_TEXT_BYTES };
 static const char NAMED_FILES[] =
     "@(ssl_@(ca|cert|key)|init_file|file_key_management_filename)";
 
+static const char REJECTED[] = "is rejected by the server";
 static const char KEPT[] = "hotwarm.options-accepted";
 
 /* In the run directory. The first two begin with the stamp of the files that they are about. */
@@ -279,7 +281,7 @@ static bool judge_by_trial(const struct options *options,
     rc = mysql_config_validate(options->ocf, mysql, path, &overrides, error);
     argv_free(&overrides);
     if (rc == EINVAL)
-        blame(options, error, "is rejected by the server", why);
+        blame(options, error, REJECTED, why);
     return rc == 0 || rc == EINVAL;
 }
 
@@ -356,6 +358,63 @@ static void judge_named_files(const struct options *options,
     }
 }
 
+/* Leaves out short options, which a file cannot have. False: a word is no option. */
+static bool add_as_lines(const char *text, struct argv *lines)
+{
+    struct argv given = {0};
+    bool ok = argv_add_text(&given, text);
+
+    argv_add(lines, "[mysqld]");
+    for (size_t i = 0; ok && i < given.count; i++) {
+        const char *word = given.words[i];
+        const int len = (int)strcspn(word, "=");
+        const char *value = word[len] == '=' ? word + len + 1 : NULL;
+
+        if (value == NULL && i + 1 < given.count && *given.words[i + 1] != '-')
+            value = given.words[++i];
+        if (strncmp(word, "--", 2) != 0)
+            ok = *word == '-' && word[len] != '=';
+        else if (value == NULL)
+            argv_add(lines, "%s", word + 2);
+        else
+            argv_add(lines, "%.*s=\"%.*s\"", len - 2, word + 2,
+                     (int)strcspn(value, "\n"), value);
+    }
+    argv_free(&given);
+    return ok;
+}
+
+/* As lines after the files, they cannot override the trial's command line. They may be meant for
+ * another pending file or program. False: there is no result. */
+static bool judge_pending(struct options *options,
+                          const struct mysql_session *session,
+                          char why[WHY_BYTES])
+{
+    static const char PLACE[] = "the parameter additional_parameters";
+    const char *next = started_next("additional_parameters");
+    struct mysql_option_files *files = &options->files;
+
+    if (next == NULL || started_next("config") != NULL ||
+        started_next("binary") != NULL)
+        return true;
+    read_kept(options, mysql_paths_datadir(options->ocf));
+    options->kept = buf_text(&options->text);
+    if (!add_as_lines(next, &files->lines)) {
+        snprintf(why, WHY_BYTES, "%s: an option lacks its -- or a quote",
+                 PLACE);
+        return true;
+    }
+    while (files->places.count < files->lines.count)
+        argv_add(&files->places, "%s", PLACE);
+    const bool judged = judge_by_trial(options, session, why);
+
+    /* The files have their own verdict. */
+    if (strstr(why, PLACE) == NULL || strstr(why, REJECTED) == NULL)
+        *why = '\0';
+    mysql_paths_remove(options->ocf, MYSQL_IN_RUN, TRIAL);
+    return judged;
+}
+
 bool mysql_accepted_inspect(const struct mysql_session *session,
                             struct inspection *inspection)
 {
@@ -367,6 +426,8 @@ bool mysql_accepted_inspect(const struct mysql_session *session,
     judged = read_note(&options, VERDICT, why) || judge(&options, session, why);
     if (judged && *why == '\0')
         judge_named_files(&options, why);
+    if (judged && *why == '\0')
+        judged = judge_pending(&options, session, why);
     if (*why != '\0')
         inspection_fail(inspection, PRECONDITION_CONFIGURATION, "%s", why);
     end(&options);
@@ -418,7 +479,7 @@ void mysql_accepted_choose(const struct ocf *ocf, bool failed)
         were_tried(&options)) {
         mysql_paths_file(ocf, MYSQL_IN_RUN, "output", output);
         mysql_error_log_last(ocf, output, error);
-        blame(&options, error, "is rejected by the server", why);
+        blame(&options, error, REJECTED, why);
     }
     if (have_changed(&options))
         judge_named_files(&options, why);
