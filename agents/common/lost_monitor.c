@@ -77,7 +77,7 @@ static enum cib_answer find_result(const struct monitor *monitor)
     return cib_find(xpath, ocf_now_ms() + ASK_S * UINT64_C(1000));
 }
 
-/* Whether the history was written anew, and has this monitor only as the last failure. */
+/* Whether Pacemaker has rebuilt the history after an election, and lists this monitor only as a failure. */
 static enum cib_answer find_lone_failure(const struct monitor *monitor)
 {
     char xpath[XPATH_BYTES];

@@ -20,8 +20,9 @@ enum { CONFIG_WORDS = 200 };
 
 struct config_change {
     struct order *order;
-    json_t *result;                      /* schemas/api/config.rng */
-    const char *words[CONFIG_WORDS + 2]; /* the verb, its words, NULL */
+    json_t *result; /* schemas/api/config.rng */
+    /* The action, such as "set", and then its arguments. Ends with NULL. */
+    const char *words[CONFIG_WORDS + 2];
     bool only_checks, no_restart, running_only, alone;
 
     struct buf

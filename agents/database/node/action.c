@@ -201,8 +201,8 @@ static bool does_without_group(const struct ocf *ocf)
            strcmp(name, "demote") == 0 || strcmp(name, "stop") == 0;
 }
 
-/* A typing error must not make a standby apply what it holds back. With sync_strict, commits may need a
- * standby until its delay begins. */
+/* If `delayed` has a typing error, each standby keeps its delay. With sync_strict, a standby
+ * acknowledges commits until its delay begins. */
 static void read_marks(struct action *action)
 {
     const struct ocf *ocf = action->ocf;
