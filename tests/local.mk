@@ -47,7 +47,7 @@ tests_daemon_client_LDADD = $(HIREDIS_LIBS)
 # cluster makes.
 check_PROGRAMS += tests/tool/disk
 
-# --- tests/redis: beside a real redis-server; and a part of docs/commands.md.
+# --- tests/redis: beside a real redis-server; and a part of docs/tables/commands.md.
 check_PROGRAMS += tests/redis/driver tests/redis/page
 tests_redis_driver_SOURCES = \
 	tests/redis/driver.c \

@@ -7,7 +7,7 @@
  *   A command of apt has no placeholder, and becomes one of dnf on RHEL and Fedora.
  *
  * INVARIANTS (tests/tool/rules)
- *   Every row is used, with the right number of values. docs/doctor.md shows the current table.
+ *   Every row is used, with the right number of values. docs/tables/doctor.md shows the current table.
  */
 #ifndef HOTWARM_TOOLS_RULES_H
 #define HOTWARM_TOOLS_RULES_H

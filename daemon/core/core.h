@@ -60,7 +60,7 @@
  *               `offset` of the newest durable snapshot; late or never, where
  *               the disk does not answer.
  *
- * INVARIANTS (laws of docs/design.md; tests/sim checks each after every step)
+ * INVARIANTS (laws of docs/develop/design.md; tests/sim checks each after every step)
  *   Nothing is multicast before the run number is durable.
  *   READY, ACK follow the STORED that covers what they promise.
  *   Every REPLY answers one CLIENT, once.

@@ -1,4 +1,4 @@
-/* catalog: all commands, as COMMAND and docs/commands.md describe them.
+/* catalog: all commands, as COMMAND and docs/tables/commands.md describe them.
  *
  * WHAT
  *   One row for each command that clients may send on the data socket: what Redis'

@@ -1,4 +1,4 @@
-# The servers of docs/install.md. Each host's name becomes the name of its node.
+# The servers of docs/start/install.md. Each host's name becomes the name of its node.
 hotwarm:
   hosts:
     node1: {node_address: 10.77.0.1, ipmi_address: 10.77.1.1}

@@ -1,4 +1,4 @@
-# The steps of docs/install.md. README.md says how to run them.
+# The steps of docs/start/install.md. README.md says how to run them.
 - name: PostgreSQL with hotwarm
   hosts: hotwarm
   become: true

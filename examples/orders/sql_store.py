@@ -1,6 +1,6 @@
-"""Keeps the orders in MariaDB, by the recipe of docs/applications.md.
+"""Keeps the orders in MariaDB, by the recipe of docs/tasks/applications.md.
 
-docs/recipes.md has the table and the settings:
+docs/store/recipes.md has the table and the settings:
 
     ORDERS_DATABASE   SQLAlchemy's URL
     ORDERS_ENGINE     further arguments of create_engine, as JSON

@@ -1,4 +1,4 @@
-/* rules: what people and real servers do to a database, for each rule of docs/design.md.
+/* rules: what people and real servers do to a database, for each rule of docs/develop/design.md.
  *
  * Each function gives what went wrong, or NULL. It leaves a cluster in which all is well.
  */

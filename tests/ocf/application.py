@@ -1,4 +1,4 @@
-"""application.py KIND PORT PID: runs the code of docs/applications.md against the primary on that
+"""application.py KIND PORT PID: runs the code of docs/tasks/applications.md against the primary on that
 port of 127.0.0.1. PID is the process that acknowledges for its only standby. See run-applications."""
 import os
 import re
@@ -11,7 +11,7 @@ from pathlib import Path
 
 kind, port, standby = sys.argv[1], int(sys.argv[2]), int(sys.argv[3])
 module = {"pgsql": "psycopg2", "mysql": "pymysql", "redis": "redis"}[kind]
-text = Path(os.environ["HOTWARM_SRCDIR"], "docs/applications.md").read_text(encoding="utf-8")
+text = Path(os.environ["HOTWARM_SRCDIR"], "docs/tasks/applications.md").read_text(encoding="utf-8")
 table, shared, *drivers = re.findall(r"^```\w+\n(.*?)^```", text, re.M | re.S)
 page = {}
 exec(shared + next(code for code in drivers if code.startswith(f"import {module}\n")), page)

@@ -1,4 +1,4 @@
-/* page commands|limits: a part of docs/commands.md, made from the code: the list
+/* page commands|limits: a part of docs/tables/commands.md, made from the code: the list
  * of all commands, or the table of the limits. run-page holds the page against it. */
 #include <err.h>
 #include <stdio.h>

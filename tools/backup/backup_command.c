@@ -169,7 +169,8 @@ static int backup_command_run(const struct call *call)
     if (code == COMMAND_GOOD && !tree_is(resource, "agent", "pgsql"))
         code = report_failure(COMMAND_USAGE,
                               "the command is for PostgreSQL; see "
-                              "mariadb-data.md or redis.md of the manual, or "
+                              "docs/servers/mariadb-data.md or "
+                              "docs/servers/redis.md of the manual, or "
                               "hotwarm snapshot for a replica group");
     if (code == COMMAND_GOOD) {
         code = order_open(&backup.order, call, cluster, resource,

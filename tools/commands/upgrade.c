@@ -299,7 +299,7 @@ static int check_parameters(const struct upgrade *upgrade)
 {
     if (*cluster_parameter(upgrade->order.resource, "site_nodes") != '\0')
         return REFUSE("the second site would keep its version, and could be "
-                      "promoted: upgrade by hand (upgrading.md)");
+                      "promoted: upgrade by hand (docs/operate/upgrading.md)");
     if (cluster_is_strict(upgrade->order.resource))
         return REFUSE("with sync_strict, writes would wait for the first copy; "
                       "first type: pcs resource update %s sync_strict=false",

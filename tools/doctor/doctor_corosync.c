@@ -6,7 +6,7 @@
 enum {
     AFTER_MS =
         500, /* what Pacemaker and hotwarm need once the node is declared dead */
-    SAFE_TOKEN_MS = 1000, /* as in docs/install.md */
+    SAFE_TOKEN_MS = 1000, /* as in docs/start/install.md */
     SHORTEST_MS = 1100    /* to detection: a token of 500 ms */
 };
 

@@ -5,7 +5,7 @@
  *   in _ms or _us is given in seconds.
  *
  * INVARIANTS (tests/tool/metrics)
- *   docs/metrics.md has the same table. The rules and the board name no other metric.
+ *   docs/tables/metrics.md has the same table. The rules and the board name no other metric.
  */
 #ifndef HOTWARM_METRICS_FAMILIES_H
 #define HOTWARM_METRICS_FAMILIES_H

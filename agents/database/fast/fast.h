@@ -3,7 +3,7 @@
  * WHAT
  *   Each node has a resident process (resident.h). It renews or watches the primary's lease,
  *   and on each event starts a step (step.h): an internal action, which runs the same flow as
- *   a monitor (failover.h). docs/fast-failover.md describes the whole.
+ *   a monitor (failover.h). docs/reference/fast-failover.md describes the whole.
  *
  *   The resident process ends by itself once the parameter is no longer set, and the record
  *   no longer relies on it.

@@ -8,7 +8,7 @@
  *   effect is the last of its list, and no other event may come before the answer.
  *
  * STATES
- *   TRANSITIONS in resident_core.c has them all. docs/states.md has the diagram.
+ *   TRANSITIONS in resident_core.c has them all. docs/develop/states.md has the diagram.
  *
  * INVARIANTS (tests/unit/agents/database/fast/test_resident_core.c, tests/database/run-mutants)
  *   The filter admits clients only under a lease that has not lapsed since before a step read

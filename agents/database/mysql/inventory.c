@@ -33,11 +33,11 @@ static bool read_replication(const struct database *database,
         inventory_warn(
             inventory,
             "It has several GTID domains, and will not start: remove "
-            "the unused ones, as mariadb-takeover.md describes.");
+            "the unused ones, as docs/servers/mariadb-takeover.md describes.");
     return true;
 }
 
-/* The settings with a fixed value (docs/mariadb.md). A server lacks the other one's. */
+/* The settings with a fixed value (docs/servers/mariadb.md). A server lacks the other one's. */
 static bool read_overrides(const struct ocf *ocf, struct mysql_conn *conn,
                            struct inventory *inventory)
 {

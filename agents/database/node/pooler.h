@@ -1,4 +1,4 @@
-/* pooler: pauses connection poolers for a planned move, and resumes them (docs/poolers.md).
+/* pooler: pauses connection poolers for a planned move, and resumes them (docs/tasks/poolers.md).
  *
  * WHAT
  *   The user's commands run in internal actions (callback.h), one process for each pooler.

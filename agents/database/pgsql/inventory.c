@@ -41,7 +41,7 @@ static bool read_replication(const struct database *database,
     return true;
 }
 
-/* The settings that the agent overrides (docs/postgresql.md), if somebody has given them another
+/* The settings that the agent overrides (docs/servers/postgresql.md), if somebody has given them another
  * value. Those without a value here depend on the node's role. */
 static const char overridden[] =
     "SELECT name || coalesce('=' || wanted, '') AS line FROM pg_settings JOIN "

@@ -44,7 +44,7 @@ static void describe(const struct redis_session *redis,
                               "in full.");
 }
 
-/* The settings with a fixed value (docs/redis.md). CONFIG may be renamed or denied. */
+/* The settings with a fixed value (docs/servers/redis.md). CONFIG may be renamed or denied. */
 static void read_overrides(struct redis_conn *conn, struct inventory *inventory)
 {
     static const char *const settings[][2] = {

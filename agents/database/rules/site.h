@@ -30,7 +30,7 @@
  *   hold, but only an ACTIVE site or a trial makes its primary writable.
  *
  * STATES
- *   enum site_role in record.h; docs/states.md has the transitions.
+ *   enum site_role in record.h; docs/develop/states.md has the transitions.
  *
  * INVARIANTS (tests/database/sites.c)
  *   In one epoch, at most one site takes writes outside a trial, and it has every write acknowledged in that epoch.

@@ -13,7 +13,7 @@
  *         | copy                                                         |
  *      DIVERGED, EMPTY <------------------ report -----------------------'
  *
- *   state.c has both tables in full; docs/states.md is generated from them.
+ *   state.c has both tables in full; docs/develop/states.md is generated from them.
  *
  * INVARIANTS (tests/unit/agents/database/rules/test_state.c, tests/database/model)
  *   Every change that the agents and the tool make to a legal record is in the tables.

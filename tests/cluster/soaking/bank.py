@@ -229,7 +229,7 @@ def check(clients, replicas, subscriber, seconds):
             return "diverged"
 
     def compare_subscriber():
-        """It may have commits that no standby had: see docs/replication-slots.md."""
+        """It may have commits that no standby had: see docs/servers/replication-slots.md."""
         numbers = clients.server(subscriber).numbers()
         if not held <= set(numbers) or len(numbers) != len(set(numbers)):
             return "diverged"

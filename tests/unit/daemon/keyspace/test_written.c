@@ -79,7 +79,7 @@ static void arguments_stay(void **state)
     written_free(&written);
 }
 
-/* docs/commands.md and COMMAND say of each what the key space does. */
+/* docs/tables/commands.md and COMMAND say of each what the key space does. */
 static void the_catalog_has_them_all(void **state)
 {
     const struct command *command;

@@ -218,7 +218,8 @@ static unsigned find_name(const char *const *names, unsigned count,
         if (names[i] != NULL && strcmp(names[i], name) == 0)
             return i;
     }
-    fail_msg("docs/states.md names '%s', which the table does not", name);
+    fail_msg("docs/develop/states.md names '%s', which the table does not",
+             name);
     return 0;
 }
 
@@ -230,7 +231,8 @@ static void the_manual_has_every_state_and_only_true_arrows(void **state)
     FILE *file;
 
     (void)state;
-    snprintf(line, sizeof line, "%s/docs/states.md", top != NULL ? top : ".");
+    snprintf(line, sizeof line, "%s/docs/develop/states.md",
+             top != NULL ? top : ".");
     file = fopen(line, "re");
     assert_non_null(file);
     while (fgets(line, sizeof line, file) != NULL &&

@@ -1,4 +1,4 @@
-/* Also the generator of the tables in docs/states.md: test_state --tables. */
+/* Also the generator of the tables in docs/develop/states.md: test_state --tables. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -217,7 +217,7 @@ static void records_that_we_never_write_are_not_legal(void **state)
     }
 }
 
-/* --- docs/states.md --- */
+/* --- docs/develop/states.md --- */
 
 static const char *flag_name(size_t bit)
 {
@@ -275,7 +275,8 @@ static void the_manual_ends_with_the_tables(void **state)
     FILE *file;
 
     (void)state;
-    snprintf(path, sizeof path, "%s/docs/states.md", top != NULL ? top : ".");
+    snprintf(path, sizeof path, "%s/docs/develop/states.md",
+             top != NULL ? top : ".");
     file = fopen(path, "re");
     assert_non_null(file);
     assert_true(fread(page, 1, sizeof page - 1, file) > 0);
