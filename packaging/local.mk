@@ -48,6 +48,7 @@ EXTRA_DIST += \
 	packaging/deb \
 	packaging/debian \
 	packaging/manual \
+	packaging/release \
 	packaging/rpm \
 	packaging/selinux \
 	packaging/tree \

@@ -1,9 +1,11 @@
 # packaging/rpm/build fills in version and changelog.
 %bcond_without tests
-# RHEL has jemalloc only in EPEL.
+# RHEL has jemalloc only in EPEL, and no MkDocs.
 %if 0%{?rhel}
+%bcond_with html
 %bcond_with jemalloc
 %else
+%bcond_without html
 %bcond_without jemalloc
 %endif
 
@@ -41,6 +43,9 @@ BuildRequires:  pkgconfig(openssl)
 BuildRequires:  pkgconfig(pacemaker-cib)
 BuildRequires:  pkgconfig(pacemaker-fencing)
 BuildRequires:  policycoreutils
+%if %{with html}
+BuildRequires:  mkdocs
+%endif
 %if %{with jemalloc}
 BuildRequires:  pkgconfig(jemalloc)
 %endif
@@ -113,6 +118,9 @@ behind an address, and what to do after a fault.
 autoreconf --install --force
 %configure --disable-werror %{!?with_jemalloc:--without-jemalloc}
 make %{?_smp_mflags}
+%if %{with html}
+make html
+%endif
 packaging/selinux/build .
 bzip2 -9 hotwarm.pp
 
@@ -215,6 +223,9 @@ exit 0
 %files doc
 %license COPYING LICENSE
 %doc CONTRIBUTING.md HACKING.md NEWS.md README.md SECURITY.md docs
+%if %{with html}
+%doc html
+%endif
 
 %changelog
 @CHANGELOG@
