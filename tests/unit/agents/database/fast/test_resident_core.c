@@ -218,29 +218,31 @@ static unsigned find_name(const char *const *names, unsigned count,
         if (names[i] != NULL && strcmp(names[i], name) == 0)
             return i;
     }
-    fail_msg("docs/develop/states.md names '%s', which the table does not",
-             name);
+    fail_msg("the manual names '%s', which the table does not", name);
     return 0;
+}
+
+static FILE *open_in_docs(const char *name)
+{
+    const char *top = getenv("HOTWARM_SRCDIR");
+    char path[4096];
+    FILE *file;
+
+    snprintf(path, sizeof path, "%s/docs/%s", top != NULL ? top : ".", name);
+    file = fopen(path, "re");
+    assert_non_null(file);
+    return file;
 }
 
 static void the_manual_has_every_state_and_only_true_arrows(void **state)
 {
-    const char *top = getenv("HOTWARM_SRCDIR");
     char line[4096], from[16], to[16], cause[16];
     unsigned drawn = STARTING, described = 0;
-    FILE *file;
+    FILE *file = open_in_docs("images/resident.dot");
 
     (void)state;
-    snprintf(line, sizeof line, "%s/docs/develop/states.md",
-             top != NULL ? top : ".");
-    file = fopen(line, "re");
-    assert_non_null(file);
-    while (fgets(line, sizeof line, file) != NULL &&
-           strcmp(line, "## The resident process\n") != 0)
-        continue;
-    while (fgets(line, sizeof line, file) != NULL &&
-           strcmp(line, "## The record\n") != 0) {
-        if (sscanf(line, " %15[a-z] --> %15[a-z]: %15[a-z ]", from, to,
+    while (fgets(line, sizeof line, file) != NULL) {
+        if (sscanf(line, " %15[a-z] -> %15[a-z] [label=\" %15[a-z ]", from, to,
                    cause) == 3) {
             unsigned source = find_name(STATE_NAMES, RESIDENT_STATES, from);
             unsigned label = find_name(CAUSE_NAMES, CAUSES, cause);
@@ -248,10 +250,18 @@ static void the_manual_has_every_state_and_only_true_arrows(void **state)
             assert_int_equal(count_rows(source, label), 1);
             assert_string_equal(STATE_NAMES[target_of(source, label)], to);
             drawn |= 1U << core.state;
-        } else if (sscanf(line, "| %15[a-z] |", from) == 1 &&
-                   strcmp(from, "state") != 0) {
-            described |= 1U << find_name(STATE_NAMES, RESIDENT_STATES, from);
         }
+    }
+    fclose(file);
+    file = open_in_docs("develop/states.md");
+    while (fgets(line, sizeof line, file) != NULL &&
+           strcmp(line, "## The resident process\n") != 0)
+        continue;
+    while (fgets(line, sizeof line, file) != NULL &&
+           strcmp(line, "## The record\n") != 0) {
+        if (sscanf(line, "| %15[a-z] |", from) == 1 &&
+            strcmp(from, "state") != 0)
+            described |= 1U << find_name(STATE_NAMES, RESIDENT_STATES, from);
     }
     fclose(file);
     assert_int_equal(drawn, ANY);
