@@ -33,8 +33,12 @@ static void print_row(const struct catalog_row *row)
 {
     printf("- `%s%s%s`", row->name, row->arguments[0] == '\0' ? "" : " ",
            row->arguments);
-    if (row->differs[0] != '\0')
+    /* Only a command that Redis 7 lacks needs its summary. */
+    if (strncmp(row->differs, "As in ", 6) == 0 ||
+        row->group == CATALOG_HOTWARM)
         printf(": %s. %s", row->summary, row->differs);
+    else if (row->differs[0] != '\0')
+        printf(". %s", row->differs);
     putchar('\n');
 }
 
