@@ -9,11 +9,13 @@ const home = document.getElementById("home").href;
 const titles = new Map([...document.querySelectorAll("nav .page")].map(link => [link.href, link.text]));
 
 // A heading counts for more than the text, and the whole phrase for more than its words.
+// Of similar matches, those in the pages that everybody reads come first.
 function score(section, words) {
     const title = section.title.toLowerCase(), text = section.text.toLowerCase();
     const weight = term => 5 * title.includes(term) + Math.log2(text.split(term).length);
     const weights = words.map(weight);
-    return weights.includes(0) ? 0 : weights.reduce((a, b) => a + b, 5 * weight(words.join(" ")));
+    const sum = weights.reduce((a, b) => a + b, 5 * words.length * weight(words.join(" ")));
+    return weights.includes(0) ? 0 : sum * (/^docs\/(start|operate)\//.test(section.location) ? 1.5 : 1);
 }
 
 function element(name, ...children) {
