@@ -89,6 +89,9 @@ struct driver_status {
      * foreign: made anywhere else, as on a server that was restored or started by hand. */
     bool stray, foreign;
 
+    /* Each promotion ends the earlier authors of its position: no primary writes under them again. */
+    bool author_per_term;
+
     /* Empty after a restart on the same directory, because its data were only in memory. */
     bool unsaved;
 

@@ -261,6 +261,7 @@ struct provenance_data failover_data_of(const struct driver_status *status)
                                     .truncated = status->truncated,
                                     .empty = status->empty,
                                     .stray = status->stray,
+                                    .author_per_term = status->author_per_term,
                                     .unlogged = status->unlogged,
                                     .unsaved = status->unsaved,
                                     .foreign = status->foreign,

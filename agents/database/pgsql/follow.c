@@ -14,7 +14,6 @@
 #include "agents/database/pgsql/position.h"
 #include "agents/database/pgsql/receiver.h"
 #include "agents/database/pgsql/script.h"
-#include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/slot_frozen.h"
 #include "agents/database/pgsql/slots.h"
 #include "agents/database/pgsql/standby_settings.h"
@@ -141,9 +140,6 @@ static int prepare_to_follow(struct pgsql_session *session, const char *node)
         return rc;
     if (strcmp(ocf_text(session->ocf, DATABASE_FAILOVER), "fast") == 0)
         pgsql_standby_settings_join(session);
-    if (ocf_given(session->ocf, PGSQL_RESTORE) &&
-        !pgsql_site_set_restore_command(session))
-        return pgsql_session_fail(session, "cannot follow another node");
     return 0;
 }
 

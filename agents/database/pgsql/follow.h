@@ -2,11 +2,10 @@
  *
  * WHAT
  *   A standby follows only a server with the same hotwarm.origin (position.h). An adopted one
- *   first compares its WAL with that of the source. While it follows, it also has the
- *   parameter restore_command.
+ *   first compares its WAL with that of the source.
  *
  * NOT HERE
- *   Whether the WAL then arrives: receiver.h.
+ *   Whether the WAL then arrives: receiver.h. When it gets restore_command: restoring.h.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_PGSQL_FOLLOW_H
 #define HOTWARM_AGENTS_DATABASE_PGSQL_FOLLOW_H

@@ -49,6 +49,7 @@ driver_sources += \
 	agents/database/pgsql/receiver.c agents/database/pgsql/receiver.h \
 	agents/database/pgsql/rewind.c agents/database/pgsql/rewind.h \
 	agents/database/pgsql/script.c agents/database/pgsql/script.h \
+	agents/database/pgsql/restoring.c agents/database/pgsql/restoring.h \
 	agents/database/pgsql/retention.c agents/database/pgsql/retention.h \
 	agents/database/pgsql/reconfigure.c agents/database/pgsql/reconfigure.h \
 	agents/database/pgsql/session.c agents/database/pgsql/session.h \

@@ -186,6 +186,45 @@ int pgsql_receiver_is_behind(void *context, const char *node,
     return rc;
 }
 
+static enum pgsql_receiver_fork compare_history(const struct pgsql_paths *paths,
+                                                struct pgsql_libpq *conn,
+                                                const struct position *replayed)
+{
+    unsigned timeline;
+    char name[32];
+    uint64_t lsn;
+
+    if (!pgsql_libpq_identify(conn, &timeline, &lsn))
+        return PGSQL_RECEIVER_FORK_UNKNOWN;
+    if (timeline <= timeline_of(replayed))
+        return PGSQL_RECEIVER_NO_FORK;
+    const char *history = pgsql_libpq_history(conn, timeline);
+
+    if (history == NULL)
+        return PGSQL_RECEIVER_FORK_UNKNOWN;
+    if (!pgsql_position_is_in_history(replayed, timeline, lsn, history))
+        return PGSQL_RECEIVER_PAST_FORK;
+    snprintf(name, sizeof name, "pg_wal/%08X.history", timeline);
+    return pgsql_paths_has(paths, name) ? PGSQL_RECEIVER_BEFORE_FORK
+                                        : PGSQL_RECEIVER_FORK_UNKNOWN;
+}
+
+enum pgsql_receiver_fork pgsql_receiver_find_fork(
+    const struct pgsql_session *session, const char *source,
+    const struct position *replayed)
+{
+    enum pgsql_receiver_fork fork = PGSQL_RECEIVER_FORK_UNKNOWN;
+    char trouble[DRIVER_TROUBLE_BYTES];
+    enum pgsql_receiver_origin origin;
+    struct pgsql_libpq *conn = connect_to(session, source, &origin, trouble);
+
+    if (conn != NULL &&
+        (pgsql_site_is_standby(session) || !is_in_recovery(conn)))
+        fork = compare_history(&session->paths, conn, replayed);
+    pgsql_libpq_close(conn);
+    return fork;
+}
+
 /* --- admitting the other site --- */
 
 /* The highest timeline with a history file in pg_wal, or 1. 0: the directory cannot be read. */

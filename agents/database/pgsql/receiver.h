@@ -34,6 +34,18 @@ int pgsql_receiver_is_behind(void *context, const char *node,
                              const struct position *own,
                              const struct position *theirs);
 
+/* Where a standby is in relation to the fork at which `source` has left its timeline. */
+enum pgsql_receiver_fork {
+    /* The source does not answer or is yet to be promoted, or its history file has not arrived. */
+    PGSQL_RECEIVER_FORK_UNKNOWN = 0,
+    PGSQL_RECEIVER_NO_FORK, /* the source is on no later timeline */
+    PGSQL_RECEIVER_BEFORE_FORK,
+    PGSQL_RECEIVER_PAST_FORK
+};
+enum pgsql_receiver_fork pgsql_receiver_find_fork(
+    const struct pgsql_session *session, const char *source,
+    const struct position *replayed);
+
 /* A conflict: the source has another history file for one of the standby's timelines, or none. */
 enum pgsql_receiver_admission {
     PGSQL_RECEIVER_NO_CONFLICT,

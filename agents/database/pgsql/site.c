@@ -2,47 +2,6 @@
 
 #include <inttypes.h>
 
-#include "agents/common/paths.h"
-#include "agents/database/pgsql/param.h"
-#include "lib/buf.h"
-
-/* Quotes it for the shell, and against the server's placeholders. */
-static void add_word(struct buf *command, const char *word)
-{
-    buf_u8(command, '\'');
-    for (; *word != '\0'; word++)
-        buf_printf(command, "%s%c",
-                   *word == '\''  ? "'\\'"
-                   : *word == '%' ? "%"
-                                  : "",
-                   *word);
-    buf_u8(command, '\'');
-}
-
-/* At the active site too, whose standbys keep the setting through a move. */
-const char *pgsql_site_restore_command(const struct ocf *ocf, struct buf *room)
-{
-    const char *given = ocf_text(ocf, PGSQL_RESTORE);
-
-    if (!link_is_set(ocf) || *given == '\0')
-        return given;
-    add_word(room, paths_libexec("hotwarm-postgresql"));
-    buf_printf(room, " restore_wal \"$PWD\" %%f %%p %%r ");
-    add_word(room, given);
-    return buf_text(room);
-}
-
-bool pgsql_site_set_restore_command(struct pgsql_session *session)
-{
-    struct buf command = {0};
-    const bool good =
-        pgsql_session_set(session, "restore_command",
-                          pgsql_site_restore_command(session->ocf, &command));
-
-    buf_free(&command);
-    return good;
-}
-
 void pgsql_site_note(void *context, const struct record_site *site)
 {
     struct pgsql_session *session = context;

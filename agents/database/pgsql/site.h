@@ -8,9 +8,8 @@
  *   write the second one over the first. So it connects through LINK_TO_ADMITTED, which leads to a new
  *   primary only after pgsql_receiver_admit has compared the history files.
  *
- *   The archive is the other way in, and may hold either timeline. So a node learns of a timeline only
- *   from its source. restore_command runs within a script that fetches no history file for the server,
- *   and a segment only if the archive has the node's own history file for it.
+ *   The archive is the other way in, and may hold either timeline. So restore_command always runs within
+ *   the wrapper of restoring.h. That includes the active site, whose standbys keep the setting through a move.
  *
  * INVARIANTS (tests/ocf/run-pgsql-sites, tests/ocf/run-pgsql-twins)
  *   No node streams or restores another timeline of the same number over its own.
@@ -39,12 +38,6 @@ static inline bool pgsql_site_is_standby(const struct pgsql_session *session)
 {
     return session->site == SITE_STANDBY || session->site == SITE_TAKING;
 }
-
-/* The parameter restore_command, which a second site wraps. The caller frees `room`. */
-const char *pgsql_site_restore_command(const struct ocf *ocf, struct buf *room);
-
-/* Sets restore_command to that. Returns as pgsql_session_set. */
-bool pgsql_site_set_restore_command(struct pgsql_session *session);
 
 /* `note_site` and `measure` of driver.h. */
 void pgsql_site_note(void *context, const struct record_site *site);

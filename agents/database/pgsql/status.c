@@ -207,6 +207,7 @@ int pgsql_status_read(struct pgsql_session *session,
             PGSQL_START_NO_NAME))
         return pgsql_session_query_failed(session);
     status->writable = pgsql_conn_number(conn, "writable") == 1;
+    status->author_per_term = true;
     classify_author(session, status);
     if (status->writable) {
         status->acks = (unsigned)pgsql_conn_number(conn, "acks");

@@ -1,16 +1,13 @@
 #include "agents/database/pgsql/upkeep.h"
 
 #include <inttypes.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "agents/database/pgsql/account.h"
 #include "agents/database/pgsql/config.h"
 #include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/full_disk.h"
 #include "agents/database/pgsql/hba.h"
-#include "agents/database/pgsql/param.h"
+#include "agents/database/pgsql/restoring.h"
 #include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/slot_copies.h"
 #include "agents/database/pgsql/slot_frozen.h"
@@ -20,7 +17,6 @@
 #include "agents/database/pgsql/status.h"
 #include "agents/database/report/details.h"
 #include "agents/database/support/run_dir.h"
-#include "lib/mem.h"
 
 /* The status depends on this: it logs in to the source, and data with slots are not empty. */
 static int tend_before(struct pgsql_session *session)
@@ -54,48 +50,6 @@ static int tend_before(struct pgsql_session *session)
     return 0;
 }
 
-/* A standby gets its source without restore_command while it accepts no queries, or its WAL is
- * repaired. And the parameter may have changed. Returns whether it has now got the command. */
-static bool resume_restoring(struct pgsql_session *session)
-{
-    struct buf room = {0};
-    const char *wanted = pgsql_site_restore_command(session->ocf, &room);
-    char *quoted = mem_calloc(2 * strlen(wanted) + 4, 1);
-    const bool differs =
-        PGSQL_CONN_HOLDS(session->conn,
-                         "current_setting('restore_command') <> %s AND "
-                         "current_setting('primary_conninfo') <> ''",
-                         pgsql_conn_quote(wanted, quoted));
-
-    free(quoted);
-    buf_free(&room);
-    return differs && pgsql_site_set_restore_command(session) &&
-           pgsql_session_reload(session);
-}
-
-/* Whether replay still advances, from the archive or from WAL that has been received. It may yet reach
- * what the source has kept. */
-static bool is_catching_up(const struct pgsql_session *session, uint64_t lsn)
-{
-    enum { STILL_MS = 30000 };
-    uint64_t noted, since_ms, now_ms = ocf_now_ms();
-    char text[48];
-
-    if (!ocf_given(session->ocf, PGSQL_RESTORE) &&
-        !PGSQL_CONN_HOLDS(session->conn,
-                          "pg_last_wal_receive_lsn() - "
-                          "pg_last_wal_replay_lsn() > pg_size_bytes('1MB')"))
-        return false;
-    smallfile_read(&session->paths.dir, PGSQL_FILE("restored"), text,
-                   sizeof text);
-    if (sscanf(text, "%" SCNu64 " %" SCNu64, &noted, &since_ms) == 2 &&
-        noted == lsn)
-        return now_ms - since_ms < STILL_MS;
-    snprintf(text, sizeof text, "%" PRIu64 " %" PRIu64 "\n", lsn, now_ms);
-    return smallfile_write(&session->paths.dir, PGSQL_FILE("restored"), text) ==
-           0;
-}
-
 /* Replay waits only at a commit. Without an earlier one to wait at, the standby would take the lock of a
  * DROP TABLE at once, and nobody could read that table. */
 static void commit_on_primary(const struct pgsql_session *session,
@@ -121,7 +75,7 @@ static void tend_after(struct pgsql_session *session,
     if (status->writable) {
         pgsql_start_complete_archive(&session->paths);
     } else if (status->source[0] != '\0' && status->trouble[0] == '\0') {
-        resume_restoring(session);
+        pgsql_restoring_resume(session, status);
         pgsql_slots_follow(session, status->source);
         /* After each reload, and 60 times in each delay. */
         if (status->delay_s > 0 &&
@@ -132,10 +86,7 @@ static void tend_after(struct pgsql_session *session,
         if (pgsql_slot_frozen_review(session))
             status->stopped = true;
     } else if (status->source[0] != '\0') {
-        /* The archive may have the WAL that the source has removed. */
-        if (status->refused &&
-            (resume_restoring(session) ||
-             is_catching_up(session, status->position.parts[0].last)))
+        if (status->refused && pgsql_restoring_may_catch_up(session, status))
             status->refused = false;
         if (status->refused)
             run_dir_note(session->ocf, DETAILS_REFUSAL, "%.*s",

@@ -21,6 +21,22 @@ static bool has_diverged(const struct record *record, uint64_t term,
            !position_has(&record->base, position);
 }
 
+/* Whether a standby has got a former primary's writes after it joined this term, as from an archive. A primary
+ * that crashes within its promotion may itself continue the old author. */
+static bool has_passed_fork(const struct record *record,
+                            const struct record_node *node,
+                            const struct provenance_data *data)
+{
+    const struct record_node *primary = record_get(record, record->primary);
+    const struct position *position = &data->position;
+
+    return data->author_per_term && !site_is_standby(record) &&
+           primary != NULL && node != primary &&
+           position_find(&record->base, position->parts[0].author) != NULL &&
+           !position_has(&record->base, position) &&
+           !position_has(record_had(primary), position);
+}
+
 /* The donor may have been replaced as primary since the copy began, and the copy may have begun
  * again. If it has a write of this term, it comes from this term's primary. */
 static bool has_copy_diverged(const struct record *record,
@@ -72,9 +88,10 @@ static void compare_with_last(const struct record *record,
         node->unconfirmed = node->term == record->term &&
                             (node->unconfirmed || (node->member && less));
         node->diverged =
-            data->copied ? has_copy_diverged(record, node, &data->position)
-                         : node->diverged || has_diverged(record, node->term,
-                                                          &data->position);
+            data->copied
+                ? has_copy_diverged(record, node, &data->position)
+                : node->diverged || has_passed_fork(record, node, data) ||
+                      has_diverged(record, node->term, &data->position);
         node->truncated = data->truncated || data->unverified;
         less = less && data->empty && strcmp(node->name, record->primary) == 0;
     }

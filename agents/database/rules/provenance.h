@@ -22,6 +22,7 @@
 struct provenance_data {
     struct position position;
     bool truncated, empty, stray, foreign, unverified, unsaved, unlogged;
+    bool author_per_term;
     bool copied; /* they were just taken from another node */
 };
 

@@ -65,6 +65,32 @@ static void report_at(const char *node, const char *position)
     store(&record);
 }
 
+static bool diverges_at(const char *node, const char *position,
+                        bool author_per_term)
+{
+    struct provenance_data data = {.author_per_term = author_per_term};
+    struct record next = record;
+
+    assert_true(position_parse(position, &data.position));
+    decision_report(&next, node, &data);
+    return record_get(&next, node)->diverged;
+}
+
+static void a_member_past_the_fork_has_diverged(void **state)
+{
+    (void)state;
+    given(TERM_2 "node a 2 - 1:10\nnode c 2 member 1:8\n");
+    assert_true(diverges_at("c", "1:11", true));
+    assert_false(diverges_at("c", "1:11", false));
+    assert_false(diverges_at("c", "1:10", true));
+    assert_false(diverges_at("c", "2:11,1:10", true));
+    assert_false(diverges_at("a", "1:11", true));
+    report_at("a", "1:11");
+    assert_false(diverges_at("c", "1:11", true));
+    record.site.role = SITE_STANDBY;
+    assert_false(diverges_at("c", "1:12", true));
+}
+
 static enum verdict c_joins(void)
 {
     decision_join(&record, "c", &record_get(&record, "c")->position,
@@ -1045,6 +1071,7 @@ int main(void)
         cmocka_unit_test(one_copy_is_enough_after_an_adoption),
         cmocka_unit_test(an_unfinished_restore_is_not_adopted),
         cmocka_unit_test(an_author_without_writes_does_not_count),
+        cmocka_unit_test(a_member_past_the_fork_has_diverged),
         cmocka_unit_test(strict_never_goes_on_alone),
         cmocka_unit_test(an_overtaken_primary_keeps_its_filter_shut),
         cmocka_unit_test(no_needless_loss_is_advised),
