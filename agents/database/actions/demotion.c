@@ -77,9 +77,13 @@ void demotion_avert_stop(const struct ocf *ocf, const char *self)
 
     if ((!demoted && !is_stopping(self)) || !is_worth_keeping(ocf, &program))
         return;
-    if ((is_stopping(self) &&
-         forgotten_role_restore_score(ocf, ocf_text(ocf, DATABASE_GROUP))) ||
-        (program.promoted && forgotten_role_restore_own_score(ocf)))
+    bool lost = is_stopping(self) && forgotten_role_restore_score(
+                                         ocf, ocf_text(ocf, DATABASE_GROUP));
+
+    /* A node loses its scores together, and a promotion may be waiting for a standby's. */
+    if (lost || program.promoted)
+        lost |= forgotten_role_restore_own_score(ocf);
+    if (lost)
         ocf_log(ocf, LOG_NOTICE,
                 "Pacemaker had lost a promotion score, and was about to %s the "
                 "server",
