@@ -173,8 +173,11 @@ static int run_notify(struct ocf *ocf)
 
     if (handback_intercepts(ocf))
         return handback_stand_by(ocf);
-    /* It has no work. A step may be waiting for the standby, whose start waits for this. */
-    if (lifecycle_is_notice(NULL, "start"))
+    if (lifecycle_is_notice("post", "stop"))
+        leaving_note(ocf, NULL);
+    /* They need no turn. A step may be waiting for the standby, whose start waits for them. */
+    if (lifecycle_is_notice("post", "stop") ||
+        lifecycle_is_notice(NULL, "start"))
         return OCF_SUCCESS;
     demotion_find_successor(node);
     promotes_another = lifecycle_is_notice("pre", "promote") && self != NULL &&
@@ -192,13 +195,13 @@ static int run_notify(struct ocf *ocf)
     if (lifecycle_is_notice("pre", "stop") && self != NULL &&
         demotion_spares_primary())
         demotion_avert_restart(ocf, self);
-    if (lifecycle_is_notice("post", "stop"))
-        leaving_note(ocf, NULL);
     /* It has no work. A step may be waiting for a lost successor, whose fencing waits for this. */
     if (lifecycle_is_notice("post", "demote") && self != NULL &&
         strcmp(node, self) != 0)
         return OCF_SUCCESS;
-    if (turn_await(ocf, TURN_ROUTINE))
+    /* Beside a stalled node, a failover needs the server that Pacemaker is restarting. */
+    if (lifecycle_is_notice(NULL, "promote") ? turn_await(ocf, TURN_ROUTINE)
+                                             : turn_await_unless_stalled(ocf))
         return lifecycle_notify(ocf);
     if (promotes_another)
         role_tell(ocf, ROLE_LOST);

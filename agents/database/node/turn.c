@@ -4,11 +4,12 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include "agents/database/report/pulse.h"
 #include "agents/database/support/budget.h"
 #include "agents/database/support/process.h"
 #include "agents/database/support/run_dir.h"
 
-enum { PAUSE_MS = 2 };
+enum { PAUSE_MS = 2, LOOK_MS = 50 };
 
 #define LOCK "flow.lock"
 #define REQUIRED "turns"
@@ -32,22 +33,41 @@ bool turn_take(const struct ocf *ocf, enum turn_rank rank, uint64_t until_ms)
     return true;
 }
 
+static bool is_required(const struct ocf *ocf)
+{
+    return process_is_saved(ocf, PROCESS_LEASE) ||
+           process_is_saved(ocf, PROCESS_SITE) ||
+           smallfile_exists(run_dir_of(ocf), REQUIRED);
+}
+
 /* A monitor comes here late. And a stop needs the rest of its budget to close the server. */
 bool turn_await(const struct ocf *ocf, enum turn_rank rank)
 {
     uint64_t quick_ms = budget_action_ms(ocf, BUDGET_QUICK);
     uint64_t grace_ms = (budget_action_ms(ocf, BUDGET_STOP) - quick_ms) / 2;
 
-    if ((!process_is_saved(ocf, PROCESS_LEASE) &&
-         !process_is_saved(ocf, PROCESS_SITE) &&
-         !smallfile_exists(run_dir_of(ocf), REQUIRED)) ||
-        run_dir_lock(ocf, LOCK, quick_ms))
+    if (!is_required(ocf) || run_dir_lock(ocf, LOCK, quick_ms))
         return true;
     if (rank == TURN_ROUTINE)
         return false;
     return turn_take(ocf, rank, ocf_now_ms() + grace_ms) ||
            OCF_FAIL(ocf, false, "cannot take " LOCK " from process %d",
                     (int)run_dir_signal(ocf, LOCK, 0));
+}
+
+bool turn_await_unless_stalled(const struct ocf *ocf)
+{
+    const uint64_t quick_ms = budget_action_ms(ocf, BUDGET_QUICK);
+
+    while (is_required(ocf) &&
+           !run_dir_lock(ocf, LOCK, ocf_now_ms() + LOOK_MS)) {
+        const enum pulse_fault fault = pulse_look(ocf).fault;
+
+        if (fault == PULSE_SERVER || fault == PULSE_DISK ||
+            ocf_now_ms() >= quick_ms)
+            return false;
+    }
+    return true;
 }
 
 static void give_turn(int signal)
