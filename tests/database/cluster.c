@@ -101,6 +101,12 @@ static bool falters(void *context, const char *name)
     return node->falters || !cluster_has(node) || model_is_unlucky(50);
 }
 
+static bool stalls(void *context, const char *name)
+{
+    (void)context;
+    return nodes[servers_find(name)].stalled;
+}
+
 static void count_nodes(void *context, const struct record *record,
                         struct decision_policy *policy)
 {
@@ -332,6 +338,7 @@ static void begin(struct machine *node, enum job job)
                                        .is_online = is_online,
                                        .try_port = try_port,
                                        .falters = falters,
+                                       .stalls = stalls,
                                        .count_nodes = count_nodes};
     getcontext(&node->context);
     node->context.uc_stack.ss_sp = node->stack;

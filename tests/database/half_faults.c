@@ -14,6 +14,12 @@ static struct machine *node_named(const char *name)
     return &cluster.nodes[servers_find(name)];
 }
 
+static struct machine *next_node(void)
+{
+    return &cluster
+                .nodes[(size_t)(primary - cluster.nodes + 1) % servers_count];
+}
+
 static bool has_moved(void)
 {
     return cluster.record.term > term;
@@ -38,8 +44,7 @@ static void stall_all(bool stalled)
 /* Only a node that serves holds the lease, and only one that can serve takes it. */
 static const char *all_but_one_stall(void)
 {
-    struct machine *well =
-        &cluster.nodes[(size_t)(primary - cluster.nodes + 1) % servers_count];
+    struct machine *well = next_node();
 
     stall_all(true);
     well->stalled = false;
@@ -50,6 +55,25 @@ static const char *all_but_one_stall(void)
                : "a standby that cannot serve takes the lease";
 }
 
+static bool has_reported(void)
+{
+    return record_is_final(
+        &cluster.record,
+        record_get(&cluster.record, next_node()->server->name));
+}
+
+/* The other standbys stall too, so the primary stays. */
+static const char *standby_restarts(void)
+{
+    if (cluster.policy.acks + 2 > servers_count)
+        return NULL;
+    cluster_halt(next_node());
+    cluster_await(has_reported);
+    cluster_steps(STEPS);
+    return has_reported() ? NULL
+                          : "a standby begins to follow a primary that stalls";
+}
+
 static const char *all_stall(void)
 {
     stall_all(true);
@@ -57,7 +81,7 @@ static const char *all_stall(void)
     if (has_moved() || has_successor())
         return "a stall of all nodes moves the primary";
     return cluster_await(primary_admits_clients)
-               ? NULL
+               ? standby_restarts()
                : "a lease that nobody takes does not return";
 }
 
@@ -137,6 +161,17 @@ static const char *target_fails(void)
                : "a move whose target fails waits for the fencing";
 }
 
+static const char *crash_without_lease(void)
+{
+    primary->disabled = true;
+    cluster_crash(primary);
+    const bool moved = cluster_await(has_moved);
+
+    primary->disabled = false;
+    return moved ? NULL
+                 : "a crash of a primary without a lease waits for Pacemaker";
+}
+
 /* With one of three nodes down, the successor has no lease. */
 static const char *successor_crashes(void)
 {
@@ -147,22 +182,49 @@ static const char *successor_crashes(void)
     cluster_steps(STEPS);
     primary = node_named(cluster.record.primary);
     term = cluster.record.term;
-    primary->disabled = true;
-    cluster_crash(primary);
-    const bool moved = cluster_await(has_moved);
+    return crash_without_lease();
+}
 
-    primary->disabled = false;
-    return moved ? NULL
-                 : "a crash of a primary without a lease waits for Pacemaker";
+/* As in standby mode, it has reported, and is still a member. */
+static const char *standby_has_left(void)
+{
+    if (servers_count != 3 || cluster.policy.strict || cluster.policy.acks > 1)
+        return NULL;
+    cluster.fencing = false;
+    next_node()->disabled = true;
+    cluster_await(has_reported);
+    cluster_cut_power(next_node());
+    next_node()->disabled = false;
+    cluster.fencing = true;
+    cluster_steps(STEPS);
+    return crash_without_lease();
+}
+
+/* The successor waits for a standby, whose restart Pacemaker announces to the primary. */
+static const char *stop_is_announced(void)
+{
+    const unsigned acks = cluster.record.acks;
+
+    if (servers_count != 3 || acks > 1)
+        return NULL;
+    while (primary->job != JOB_NONE)
+        cluster_steps(1);
+    primary->paused = UINT_MAX;
+    next_node()->disabled = true;
+    cluster_halt(next_node());
+    cluster_await(has_successor);
+    cluster_steps(STEPS);
+    primary->paused = 0;
+    cluster.policy.leaving = next_node()->server->name;
+    cluster_release(primary);
+    cluster.policy.leaving = NULL;
+    next_node()->disabled = false;
+    return cluster.record.acks == acks
+               ? NULL
+               : "a primary goes on alone while it is being replaced";
 }
 
 /* --- defects --- */
-
-static struct machine *next_node(void)
-{
-    return &cluster
-                .nodes[(size_t)(primary - cluster.nodes + 1) % servers_count];
-}
 
 static void spoil_all_but(const struct machine *sound, bool unserving)
 {
@@ -213,7 +275,8 @@ const char *half_faults_try(uint64_t number)
         back_to_primary,         on_to_next_standby,
         one_standby_is_sound,    no_standby_is_sound,
         primary_refuses_clients, target_fails,
-        successor_crashes};
+        successor_crashes,       standby_has_left,
+        stop_is_announced};
     size_t which = number % (sizeof situations / sizeof situations[0]);
 
     primary = cluster_promoted();

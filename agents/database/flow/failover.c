@@ -335,22 +335,26 @@ unsigned failover_count_awaited(struct failover *failover,
     return count;
 }
 
+/* The standbys of a term that is ending have closed, and a successor relies on its `acks`. The server is
+ * asked last, because it may hang. */
 enum failover_result failover_release(struct failover *failover)
 {
     struct driver_status status;
     struct record old, record;
     unsigned left;
-    int rc = failover_monitor_server(failover, &status);
+    int rc;
 
-    if (rc != 0 || !status.writable || failover->policy.strict)
-        return failover_driver_result(failover, rc);
     do {
         if (failover_read_record(failover, &old) != 0)
             return FAILOVER_UNKNOWN;
         left = failover_count_awaited(failover, &old);
-        if (strcmp(old.primary, failover->self) != 0 ||
+        if (strcmp(old.primary, failover->self) != 0 || old.ending ||
+            failover->policy.strict ||
             left >= (old.changing ? old.next_acks : old.acks))
             return FAILOVER_DONE;
+        rc = failover_monitor_server(failover, &status);
+        if (rc != 0 || !status.writable)
+            return failover_driver_result(failover, rc);
         record = old;
         members_weaken(&record, left);
         rc = failover_write_record(failover, STATE_ON_MEMBERS, &old, &record);

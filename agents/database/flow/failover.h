@@ -125,14 +125,14 @@ struct failover_out {
     char refusal
         [DRIVER_TROUBLE_BYTES]; /* its trouble, when it was last `refused` */
     enum failover_reads reads;
-    bool followed;  /* replication was started just now */
-    bool opened;    /* the server was made writable just now */
-    bool writable;  /* it was seen or made so, and not demoted since */
-    bool contested; /* a promotion waits because the primary still serves */
-    bool weakened;  /* commits wait for fewer standbys from now on */
-    bool in_doubt;  /* they still wait for one that falters: look again soon */
-    bool relays;    /* the record was last seen as that of a standby site */
-    bool in_trial;  /* or as that of a trial */
+    bool followed;    /* replication was started just now */
+    bool opened;      /* the server was made writable just now */
+    bool writable;    /* it was seen or made so, and not demoted since */
+    bool contested;   /* a promotion waits because the primary still serves */
+    bool weakened;    /* commits wait for fewer standbys from now on */
+    bool in_doubt;    /* it waits for a node that falters: look again soon */
+    bool relays;      /* the record was last seen as that of a standby site */
+    bool in_trial;    /* or as that of a trial */
     bool move_is_due; /* it still serves: close it in an `unhurried` monitor */
     /* Of a relay in HEALTH_PRIMARY. "": it follows the other site. */
     char relay_trouble[SITE_WHY_BYTES];
@@ -160,6 +160,8 @@ struct failover {
     enum failover_port (*try_port)(void *context, const char *node);
     /* Whether an online standby's voter is silent, or its server or disk stalls. */
     bool (*falters)(void *context, const char *node);
+    /* Whether a node has noted that its server or disk stalls. Asked only in a leased term. */
+    bool (*stalls)(void *context, const char *node);
     /* Before the first promotion: updates `expected` and `unreported`. May be NULL. */
     void (*count_nodes)(void *context, const struct record *record,
                         struct decision_policy *policy);

@@ -365,6 +365,17 @@ static void decline(struct failover *failover)
              EAGAIN);
 }
 
+/* A report that has missed the claimant's first step may need a restart, which Pacemaker begins only after
+ * this step. The report itself starts the next one. */
+static bool is_report_late(const struct failover *failover,
+                           const struct record *old,
+                           const struct record *record)
+{
+    return record_awaits_lease(old) &&
+           record_is_final(old, record_get(old, failover->self)) &&
+           !can_open(record, failover->self, &failover->policy);
+}
+
 static enum failover_result go_ahead(struct failover *failover,
                                      const struct failover_lease *lease,
                                      const struct record *old)
@@ -386,7 +397,8 @@ static enum failover_result go_ahead(struct failover *failover,
     } while (result == FAILOVER_WAITS && !failover->mode.gives_up &&
              lease->pause(lease->context) &&
              failover_read_record(failover, &record) == 0 &&
-             failover_successor(failover, &record) == FAILOVER_THIS_NODE);
+             failover_successor(failover, &record) == FAILOVER_THIS_NODE &&
+             !is_report_late(failover, old, &record));
     if (result == FAILOVER_WAITS && !needs_lease)
         decline(failover);
     lease->is_prepared(lease->context, false); /* for the step's order */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "agents/database/flow/failover_steps.h"
+#include "agents/database/rules/needed.h"
 #include "agents/database/rules/node_list.h"
 
 bool failover_is_candidate(const struct failover *failover,
@@ -198,7 +199,7 @@ static bool can_be_spared(struct failover *failover,
     for (size_t i = 0; i < record->count; i++) {
         const struct record_node *node = &record->nodes[i];
 
-        missing += node->member &&
+        missing += node->member && !needed_is_conclusive(record, node) &&
                    (node->unconfirmed || node->truncated ||
                     failover->policy.absent[i] ||
                     failover->falters(failover->online_context, node->name));

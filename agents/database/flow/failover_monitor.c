@@ -538,6 +538,17 @@ static bool would_join_in_vain(struct failover *failover, const char *primary,
                FAILOVER_PORT_OPEN;
 }
 
+/* A successor would need this node's report again, while it waits for a primary that hangs. Commits can
+ * do without it meanwhile. */
+static bool would_delay_failover(struct failover *failover,
+                                 const struct record *record)
+{
+    return record_is_leased(record) &&
+           record_is_final(record, record_get(record, failover->self)) &&
+           failover->stalls(failover->online_context, record->primary) &&
+           failover_count_awaited(failover, record) >= record->acks;
+}
+
 static enum failover_result join(struct failover *failover,
                                  const struct record *record,
                                  const struct driver_status *status)
@@ -580,6 +591,12 @@ static enum failover_result join(struct failover *failover,
         failover_explain(failover, "no connection to %s%s%s", decision.node,
                          status->trouble[0] != '\0' ? "; " : "",
                          status->trouble);
+        result = FAILOVER_WAITS;
+    } else if (decision.verdict == VERDICT_GO &&
+               would_delay_failover(failover, record)) {
+        failover->out.in_doubt = true;
+        failover_explain(failover, "waiting until %s serves or is replaced",
+                         decision.node);
         result = FAILOVER_WAITS;
     } else if (decision.verdict == VERDICT_GO) {
         rc = failover_write_record(failover, STATE_ON_JOIN, record,

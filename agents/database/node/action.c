@@ -80,8 +80,9 @@ static bool is_online(void *context, const char *name)
 }
 
 /* A link to the clients is not needed for replication. */
-static bool stalls(struct action *action, const char *name)
+static bool stalls(void *context, const char *name)
 {
+    struct action *action = context;
     const char *note = record_store_text(GROUP_ASK(
         &action->store, "GET", GROUP_KEY(&action->store, STALL_KEY, name)));
 
@@ -280,6 +281,7 @@ void action_begin_apart(struct action *action, struct ocf *ocf)
         .is_online = is_online,
         .try_port = ports_try,
         .falters = falters,
+        .stalls = stalls,
         .open_ms = since_reopening_ms(ocf),
         .count_nodes = count_nodes,
         .note_closing = note_closing,
