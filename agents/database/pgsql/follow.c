@@ -13,6 +13,7 @@
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/position.h"
 #include "agents/database/pgsql/receiver.h"
+#include "agents/database/pgsql/restoring.h"
 #include "agents/database/pgsql/script.h"
 #include "agents/database/pgsql/slot_frozen.h"
 #include "agents/database/pgsql/slots.h"
@@ -56,6 +57,7 @@ static int set_source(struct pgsql_session *session, const char *node)
                                  session->site != SITE_DEPOSED);
     pgsql_session_conninfo(session, node, session->database->self, conninfo);
     pgsql_receiver_admit(session, node, NULL);
+    pgsql_restoring_reset(session);
     if (session->unready)
         return pgsql_unready_follow(&session->paths, conninfo) != OCF_SUCCESS;
     pgsql_slots_follow(session, node);

@@ -28,7 +28,7 @@
  *   stray              upkeep        the author of a manual promotion; until `swap`
  *   unproven           `adopt`       a standby from before the cluster; until `prove`, a promotion
  *   refused            follow        its source, which has a different database; until it is isolated
- *   restored           upkeep        where and since when a refused standby's replay stands; always
+ *   restored           restoring     where and since when a refused standby's replay stands; until a new source or command
  *   conf               `run`         the configuration, then the command line; renewed by a start
  *   accepted           config        the last valid configuration (hotwarm-postgresql-config); always
  *   delay, drill       mode          the seconds of a delay; it is part of a trial; until these end

@@ -458,6 +458,29 @@ static void diagnose(const struct pgsql_session *session,
     }
 }
 
+/* For a standby in trouble whose replay stands still. The source has accepted a request from the start of its
+ * segment, but the fork may be within that. */
+static void diagnose_fork(const struct pgsql_session *session,
+                          const struct sample *now,
+                          struct driver_status *status)
+{
+    if (((!now->streaming && !now->paused) ||
+         status->trouble_code == HEALTH_CANNOT_APPLY) &&
+        pgsql_receiver_find_fork(session, status->source, &status->position) ==
+            PGSQL_RECEIVER_PAST_FORK) {
+        status->refused = true;
+        snprintf(status->trouble, sizeof status->trouble,
+                 "it has replayed WAL that %.80s does not have",
+                 status->source);
+    } else if (pgsql_receiver_is_abandoned(session, status->source,
+                                           &status->position)) {
+        status->stopped = true;
+        snprintf(status->trouble, sizeof status->trouble,
+                 "the WAL ends within a record that %.80s does not have",
+                 status->source);
+    }
+}
+
 int pgsql_receiver_status(struct pgsql_session *session,
                           struct driver_status *status)
 {
@@ -495,14 +518,8 @@ int pgsql_receiver_status(struct pgsql_session *session,
             return pgsql_session_query_failed(session);
         diagnose(session, &now, replayed, status);
         if (status->trouble[0] != '\0' &&
-            now.replayed == status->position.parts[0].last &&
-            pgsql_receiver_is_abandoned(session, status->source,
-                                        &status->position)) {
-            status->stopped = true;
-            snprintf(status->trouble, sizeof status->trouble,
-                     "the WAL ends within a record that %.80s does not have",
-                     status->source);
-        }
+            now.replayed == status->position.parts[0].last)
+            diagnose_fork(session, &now, status);
     }
     if (sscanf(now.conninfo, "host='%127[^']", address) == 1)
         route_check_source(session->database, address, status);

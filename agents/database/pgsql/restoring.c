@@ -35,6 +35,8 @@ static const char *make_command(const struct ocf *ocf, bool before_fork,
     add_word(room, paths_libexec("hotwarm-postgresql"));
     buf_printf(room, " restore_wal \"$PWD\" %%f %%p %%r ");
     add_word(room, given);
+    if (!link_is_set(ocf))
+        buf_printf(room, " one-site");
     return buf_text(room);
 }
 
@@ -52,6 +54,12 @@ static bool lacks_command(const struct pgsql_session *session,
     return lacks;
 }
 
+void pgsql_restoring_reset(const struct pgsql_session *session)
+{
+    if (pgsql_paths_has(&session->paths, PGSQL_FILE("restored")))
+        pgsql_paths_remove(&session->paths, PGSQL_FILE("restored"));
+}
+
 /* Returns whether the setting has changed. */
 static bool set_command(struct pgsql_session *session,
                         enum pgsql_receiver_fork fork)
@@ -66,6 +74,8 @@ static bool set_command(struct pgsql_session *session,
         pgsql_session_reload(session);
 
     buf_free(&room);
+    if (changed)
+        pgsql_restoring_reset(session);
     return changed;
 }
 

@@ -11,8 +11,8 @@
  *      replays its source's timeline                      the parameter (but see site.h)
  *
  *   The wrapper is `restore_wal` of hotwarm-postgresql. It refuses a timeline's segments from the fork on,
- *   and those for which the archive lacks the node's own history file. It fetches no history file for
- *   the server, so it does not stay: a recovery from the standby's backup would stop at the next failover.
+ *   and with a second site those for which the archive lacks the node's own history file. It gives the server no
+ *   history file, so it does not stay: a recovery from the standby's backup would stop at the next failover.
  *
  * INVARIANTS (tests/ocf/run-pgsql-fork)
  *   A standby that has joined a term restores no WAL that this term's promotion has left aside.
@@ -29,5 +29,8 @@ void pgsql_restoring_resume(struct pgsql_session *session,
 /* The same for one that its source refuses. True: it may yet reach the WAL that the source has kept. */
 bool pgsql_restoring_may_catch_up(struct pgsql_session *session,
                                   const struct driver_status *status);
+
+/* Begins that wait anew, as for a new source. */
+void pgsql_restoring_reset(const struct pgsql_session *session);
 
 #endif
