@@ -54,9 +54,9 @@ static void check_pending_paths(struct inspection *inspection)
         else
             snprintf(path, sizeof path, "%s", next);
         if (stat(path, &info) != 0 && (errno == ENOENT || errno == ENOTDIR))
-            inspection_fail(inspection, PRECONDITION_CONFIGURATION,
-                            "the parameter %s: %s does not exist", names[i],
-                            path);
+            inspection_add(inspection, PRECONDITION_CONFIGURATION,
+                           "the parameter %s: %s does not exist", names[i],
+                           path);
     }
 }
 
@@ -131,11 +131,12 @@ static void inspect(const struct action *action, struct inspection *inspection)
     if (inspection_is_due(inspection, PRECONDITION_DISK_SPACE))
         check_disks(action, inspection);
     ports_inspect(action, inspection);
-    check_pending_paths(inspection);
-    inspection_conclude(
-        inspection,
+    const bool complete =
         failover->driver->inspect == NULL ||
-            failover->driver->inspect(failover->driver_context, inspection));
+        failover->driver->inspect(failover->driver_context, inspection);
+
+    check_pending_paths(inspection);
+    inspection_conclude(inspection, complete);
 }
 
 /* --- traits --- */

@@ -209,6 +209,19 @@ void inspection_fail(struct inspection *inspection, enum precondition row,
     va_end(values);
 }
 
+void inspection_add(struct inspection *inspection, enum precondition row,
+                    const char *format, ...)
+{
+    struct result *result = &inspection->results[row];
+    va_list values;
+
+    result->named = true;
+    result->next_ms = 0;
+    va_start(values, format);
+    add_line(&result->lists[DEFECTS], format, values);
+    va_end(values);
+}
+
 void inspection_trait(struct inspection *inspection, enum precondition row,
                       const char *format, ...)
 {

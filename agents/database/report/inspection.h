@@ -70,6 +70,11 @@ void inspection_fail(struct inspection *inspection, enum precondition row,
                      const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
+/* The same after the row's own check, which may have been left out. The row keeps its results, and becomes due. */
+void inspection_add(struct inspection *inspection, enum precondition row,
+                    const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
 /* The text completes "unlike the primary, it lacks ...". */
 void inspection_trait(struct inspection *inspection, enum precondition row,
                       const char *format, ...)

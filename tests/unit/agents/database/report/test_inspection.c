@@ -94,6 +94,21 @@ static void a_postponed_check_answers_no_alarm(void **state)
     end(true);
 }
 
+static void an_added_defect_hides_no_other(void **state)
+{
+    (void)state;
+    assert_true(is_checked_after(0, 0));
+    begin_after(1000);
+    inspection_add(inspection, ROW, "full");
+    assert_string_equal(end(true), FULL);
+    begin_after(1000);
+    assert_true(inspection_is_due(inspection, ROW));
+    inspection_add(inspection, ROW, "more");
+    assert_string_equal(end(false), FULL "defect disk-space degraded more\n");
+    assert_true(is_checked_after(1000, 0));
+    assert_string_equal(buf_text(&defects), "");
+}
+
 static void a_defect_stays_until_it_is_checked_or_does_not_apply(void **state)
 {
     (void)state;
@@ -157,6 +172,7 @@ int main(void)
         TEST(a_row_is_due_after_its_period_or_a_change),
         TEST(a_new_fact_makes_only_its_row_due),
         TEST(a_failover_postpones_a_requested_check),
+        TEST(an_added_defect_hides_no_other),
         TEST(a_defect_stays_until_it_is_checked_or_does_not_apply),
         TEST(a_check_without_a_result_is_reported),
         TEST(a_standby_needs_the_traits_of_its_primary),
