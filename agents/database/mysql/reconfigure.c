@@ -119,6 +119,49 @@ static void need_file(const struct ocf *ocf, const char *directory,
         buf_printf(refusal, "needs %s: %s", name, strerror(errno));
 }
 
+static bool is_choice(const char *choices, const char *word, size_t len)
+{
+    while (strcspn(choices, ",") != len ||
+           strncasecmp(choices, word, len) != 0) {
+        choices = strchr(choices, ',');
+        if (choices == NULL)
+            return false;
+        choices++;
+    }
+    return true;
+}
+
+/* In a file, MariaDB accepts an abbreviated choice, and any word for a flag. SET GLOBAL does not. */
+static void judge_choices(struct mysql_conn *conn,
+                          struct config_setting *setting)
+{
+    if (setting->restarts || setting->refusal.len > 0 ||
+        !mysql_conn_is_mariadb(conn) ||
+        !mysql_conn_exec(
+            conn,
+            "SELECT enum_value_list AS choices, CASE variable_type WHEN "
+            "'BOOLEAN' THEN '@(0|1|true|false)' WHEN 'SET' THEN "
+            "'@(+([0-9])|all)' ELSE '@(+([0-9])|true|false)' END AS others "
+            "FROM "
+            "information_schema.system_variables WHERE variable_name = %s AND "
+            "variable_type IN ('ENUM', 'SET', 'BOOLEAN')",
+            mysql_conn_quote(conn, setting->name)) ||
+        config_step_matches(mysql_conn_text(conn, "others"), setting->value))
+        return;
+    const char *choices = mysql_conn_text(conn, "choices");
+
+    for (const char *at = setting->value; *at != '\0' && *choices != '\0';) {
+        const size_t len = strcspn(at, ",");
+
+        if (len > 0 && !is_choice(choices, at, len)) {
+            buf_printf(&setting->refusal, "has no value \"%.*s\"; allowed: %s",
+                       (int)len, at, choices);
+            return;
+        }
+        at += len + (at[len] == ',');
+    }
+}
+
 /* A server without data finds none of these errors. */
 static void judge_value(const struct mysql_session *session,
                         struct config_setting *setting)
@@ -134,6 +177,7 @@ static void judge_value(const struct mysql_session *session,
     if (unit_of(buf_text(&setting->running)) == 1 &&
         unit_of(value + (*value == '-')) == 0)
         buf_printf(&setting->refusal, "must be a number, such as 100 or 64M");
+    judge_choices(session->conn, setting);
     if (config_step_matches("@(ssl_@(ca|cert|key)|init_file)", name) &&
         *value != '\0')
         need_file(session->ocf, mysql_paths_datadir(session->ocf), value,
