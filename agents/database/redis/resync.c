@@ -299,10 +299,15 @@ static bool has_failed(struct inquiry *inquiry)
                  inquiry->node);
 }
 
-/* The connection has ended, and the next copy has not begun yet. */
+/* The connection has ended, and the counters do not have the next copy yet. They are read first, so
+ * that copy's connection may be listed already. */
 static bool is_between(const struct inquiry *inquiry)
 {
-    return inquiry->now.of[CLIENT] == 0 && growth(inquiry, FULL_SYNCS) == 0 &&
+    const uint64_t *before = inquiry->before.of, *now = inquiry->now.of;
+
+    return (now[CLIENT] == 0 ||
+            (now[CLIENT] != before[CLIENT] && now[LINK_UP] == 0)) &&
+           now[FULL_SYNCS] == before[FULL_SYNCS] &&
            strcmp(inquiry->before.run_id, inquiry->now.run_id) == 0;
 }
 
