@@ -25,7 +25,7 @@
  *
  *   A server that elects its primary by itself, as MongoDB does, does not fit.
  *
- * INVARIANTS (docs/design.md has the rules; tests/ocf checks them on each server)
+ * INVARIANTS (docs/develop/design.md has the rules; tests/ocf checks them on each server)
  *   A client is told "committed" only for a write that satisfies `set_sync`, also while the
  *   server is demoted, stopped or killed.
  *   A position names only writes that are in the server's data.
