@@ -177,8 +177,22 @@ static int stop_writes(struct pgsql_session *session)
     return pgsql_session_restart(session);
 }
 
+/* Both in force and in the file. From a start to a promotion, a server is isolated three times. */
+static bool has_isolating_settings(struct pgsql_conn *conn)
+{
+    return PGSQL_CONN_HOLDS(
+        conn,
+        "SELECT count(*) = 3 FROM pg_show_all_file_settings() WHERE CASE WHEN "
+        "(name, setting) IN (('primary_conninfo', ''), ('restore_command', "
+        "''), ('synchronous_standby_names', '" PGSQL_START_NOBODY "')) THEN "
+        "setting = current_setting(name) END AND applied AND sourcefile LIKE "
+        "'%%/" PGSQL_PATHS_AUTO_CONF "'");
+}
+
 static int stop_replication(struct pgsql_session *session)
 {
+    if (has_isolating_settings(session->conn))
+        return 0;
     /* A server without the generated file can fall back only at a start, which isolates it too. */
     if (!pgsql_paths_has(&session->paths, PGSQL_FILE("conf")) &&
         !pgsql_config_prepare_reload(&session->paths, session->conn))
