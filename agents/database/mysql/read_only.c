@@ -137,6 +137,16 @@ static bool force_read_lock(const struct database *database,
     return ok;
 }
 
+/* A commit that has waited for longer has lost its standbys. */
+static bool has_recent_wait(struct mysql_conn *conn)
+{
+    char which[WHICH_BYTES];
+
+    snprintf(which, sizeof which, "%s AND time<=%d", MYSQL_CLIENTS_WAITING,
+             DRIVER_PATIENCE_MS / 1000);
+    return mysql_clients_count(conn, which) > 0;
+}
+
 /* Runs `statement`, which waits for all commits. `writable`: the server is read-write. Returns as
  * mysql_read_only_close. */
 static int await_commits(const struct database *database,
@@ -155,8 +165,7 @@ static int await_commits(const struct database *database,
         if (rc != 0)
             return rc;
         /* A long statement gets no patience: all other writes wait meanwhile. */
-        if (ocf_now_ms() < patience_ms &&
-            mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) > 0)
+        if (ocf_now_ms() < patience_ms && has_recent_wait(conn))
             continue;
         if (statement == READ_LOCK) {
             /* If no commit waits yet, add a probe: without a standby, it holds up all
