@@ -159,14 +159,26 @@ static enum failover_result monitor_standby(struct action *action)
     return role_publish(action, result, false);
 }
 
+/* As after an outage. That server comes up read-only, and the next promotion waits for this start. */
+static bool starts_with_primary(struct action *action)
+{
+    struct record record;
+
+    return record_store_group.read(&action->store, &record) == 0 &&
+           record.term > 0 && record_is_primary(&record, record.primary) &&
+           node_list_has(getenv("OCF_RESKEY_CRM_meta_notify_start_uname"),
+                         record.primary);
+}
+
 /* For a server that has just started. */
 static enum failover_result join(struct action *action)
 {
     const enum failover_result result =
         failover_demote(&action->failover, false);
 
-    return result == FAILOVER_DONE ? monitor_standby(action)
-                                   : role_publish_health(action, result, false);
+    return result == FAILOVER_DONE && !starts_with_primary(action)
+               ? monitor_standby(action)
+               : role_publish_health(action, result, false);
 }
 
 /* `result`: of this action's work on a standby. */
@@ -323,6 +335,7 @@ int lifecycle_stop(struct ocf *ocf)
     forget_lag(ocf);
     program_look_briefly(ocf, &program);
     demotion_explain(ocf, &program, true);
+    record_store_make_way();
     contact_begin(&action, ocf);
     action.database.purpose = DATABASE_TO_STOP;
     action.database.deadline_ms = budget_action_ms(ocf, BUDGET_STOP);
@@ -584,6 +597,7 @@ int lifecycle_demote(struct ocf *ocf)
     demotion_explain(ocf, &program, false);
     if (program.state == PROGRAM_STOPPED)
         return program.answered ? OCF_SUCCESS : halt_unmanaged(ocf);
+    record_store_make_way();
     contact_begin(&action, ocf);
     result = demotion_close(&action, program.state == PROGRAM_RUNS, CHANGE_MS);
     events_note_demotion(

@@ -528,12 +528,27 @@ static bool has_dropped_writes(const struct driver_status *status)
            status->truncated && !status->empty && !status->unverified;
 }
 
-/* Until it replicates, such a node reports its loss and joins again and again, which cancels each change
- * of the members. */
+/* As after an outage. A standby that is up to date is different: it joins, so that it can take the lease. */
+static bool returns_before_primary(struct failover *failover)
+{
+    struct fitness_view view;
+    const struct record *record = &view.record;
+
+    if (failover->mode.lingered || failover_read_view(failover, &view) != 0)
+        return false;
+    const struct record_node *primary = record_get(record, record->primary);
+    const struct record_node *own = record_get(record, failover->self);
+
+    return primary != NULL && view.health[primary - record->nodes].withdrawn &&
+           own != NULL && !health_is_current(&view.health[own - record->nodes]);
+}
+
+/* Until it replicates, a node with dropped writes reports its loss and joins again and again, which cancels
+ * each change of the members. Any other would hold up the next promotion while it tries to connect. */
 static bool would_join_in_vain(struct failover *failover, const char *primary,
                                const struct driver_status *status)
 {
-    return has_dropped_writes(status) &&
+    return (has_dropped_writes(status) || returns_before_primary(failover)) &&
            failover->try_port(failover->online_context, primary) !=
                FAILOVER_PORT_OPEN;
 }

@@ -23,7 +23,7 @@ enum {
 };
 
 /* Not of a connection, because the drivers open their own. */
-static bool prompt, silent, awaits_election;
+static bool prompt, silent, awaits_election, makes_way;
 
 void record_store_be_prompt(void)
 {
@@ -33,6 +33,11 @@ void record_store_be_prompt(void)
 void record_store_await_election(void)
 {
     awaits_election = true;
+}
+
+void record_store_make_way(void)
+{
+    makes_way = true;
 }
 
 bool record_store_is_silent(void)
@@ -126,25 +131,30 @@ static size_t count_nodes(const char *status, const char *line)
     return count;
 }
 
+enum lack { LACKS_NOTHING, LACKS_QUORUM, LACKS_REPLICAS };
+
 /* Pacemaker may start the missing replicas only after this action. One of two voters may be about to
  * continue alone. */
-static bool lacks_majority(const struct record_store_conn *store)
+static enum lack find_lack(const struct record_store_conn *store)
 {
     struct redisReply *reply = ask_status(store, RETEST_MS);
     const char *status = record_store_text(reply);
     const size_t voters = count_nodes(status, "\nvoters:");
-    const bool lacks = strstr(status, "\nquorate:0") != NULL ||
-                       (!awaits_election && voters > 2 &&
-                        2 * count_nodes(status, "\nonline:") <= voters);
+    enum lack lack = LACKS_NOTHING;
 
+    if (strstr(status, "\nquorate:0") != NULL)
+        lack = LACKS_QUORUM;
+    else if (!awaits_election && voters > 2 &&
+             2 * count_nodes(status, "\nonline:") <= voters)
+        lack = LACKS_REPLICAS;
     freeReplyObject(reply);
-    return lacks;
+    return lack;
 }
 
 static bool is_worth_waiting(const struct record_store_conn *store,
                              uint64_t sent_ms)
 {
-    if (lacks_majority(store))
+    if (find_lack(store) != LACKS_NOTHING)
         return answers_reads(store, DOUBT_MS);
     if (answers_reads(store, RECORD_STORE_PROMPT_MS - DOUBT_MS))
         return true;
@@ -160,7 +170,9 @@ static int run_command(struct record_store_conn *store, size_t argc,
 {
     const uint64_t sent_ms = ocf_now_ms();
 
-    if (silent && !answers_reads(store, RETEST_MS))
+    if ((silent || (makes_way && !awaits_election &&
+                    find_lack(store) == LACKS_REPLICAS)) &&
+        !answers_reads(store, RETEST_MS))
         return ETIMEDOUT;
     int rc = ctl_command(store->ctl,
                          prompt ? soon_ms(store, DOUBT_MS) : store->deadline_ms,
