@@ -1,5 +1,6 @@
 #include "tools/config/config_change.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -400,15 +401,78 @@ int config_change_undo(struct config_change *change)
     return code == COMMAND_GOOD && !change->left ? code : COMMAND_FAILED;
 }
 
-/* As on a delayed standby, or after an earlier --no-restart. */
-static void note_pending(struct config_change *change)
+/* Each node edits its own file. */
+static void note_other_rules(struct config_change *change)
 {
+    struct order *order = change->order;
+
+    if (ORDER_STEP(order, buf_text(&change->nodes), "config-read", "",
+                   "load") != COMMAND_GOOD)
+        return;
+    const struct order_answer *last = &order->answers[order->count - 1];
+    for (const struct order_answer *other = order->answers; other < last;
+         other++) {
+        if (strcmp(other->output, last->output) != 0)
+            cluster_note(change->result,
+                         "pg_hba.conf still differs between %s and %s. To give "
+                         "all nodes one file, type: hotwarm config %s hba load "
+                         "FILE",
+                         other->node, last->node, order->name);
+    }
+}
+
+static int fold(char letter)
+{
+    return letter == '-' ? '_' : tolower((unsigned char)letter);
+}
+
+static bool is_same_name(const char *one, const char *other)
+{
+    while (*one != '\0' && fold(*one) == fold(*other))
+        one++, other++;
+    return *one == *other;
+}
+
+/* Whether the change resets that setting; with NULL, any. */
+static bool resets(const struct config_change *change, const char *name)
+{
+    for (const char *const *word = change->words + 1; *word != NULL; word++) {
+        if (name != NULL ? is_same_name(*word, name)
+                         : strchr(*word, '=') == NULL)
+            return true;
+    }
+    return false;
+}
+
+/* After a reset, each node's included files count again. */
+static void note_other_values(struct config_change *change,
+                              const struct group *group)
+{
+    json_t *found = json_object();
+
+    reports_add_differences(group, found);
+    TREE_EACH (setting, found, "differences") {
+        const char *name = tree_get_text(setting, "name");
+
+        if (resets(change, name))
+            cluster_note(change->result,
+                         "%s still differs between the nodes. See: hotwarm "
+                         "config %s show %s",
+                         name, change->order->name, name);
+    }
+    json_decref(found);
+}
+
+/* A restart may be pending on a delayed standby, or after an earlier --no-restart. */
+static void note_remains(struct config_change *change)
+{
+    const bool hba = strcmp(change->words[0], "settings") != 0;
     const struct order *order = change->order;
     struct group group;
 
     group_read_now(&group, order->call, order->name, false);
     /* The status would also compare one node's new pg_hba.conf with another's old one. */
-    if (change->no_restart || strcmp(change->words[0], "settings") != 0 ||
+    if (change->no_restart || hba || resets(change, NULL) ||
         tree_count(group.tree, "members", "pending_restart") > 0)
         reports_refresh(&group, order->call->run_dir, true);
     TREE_EACH (member, group.tree, "members") {
@@ -418,6 +482,10 @@ static void note_pending(struct config_change *change)
                          tree_get_text(member, "node"),
                          tree_get_text(member, "pending_settings"));
     }
+    if (hba)
+        note_other_rules(change);
+    else
+        note_other_values(change, &group);
     group_free(&group);
 }
 
@@ -436,7 +504,7 @@ static int roll_out(struct config_change *change)
         }
     }
     if (code == COMMAND_GOOD) {
-        note_pending(change);
+        note_remains(change);
         return end(change, "done");
     }
     if (IS(change, UNDOES) || change->rejected ||

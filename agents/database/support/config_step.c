@@ -214,8 +214,8 @@ static int check_setting(struct job *job, bool changed)
     if (!setting->known && !(resets && changed))
         return ORDER_STEP_FAIL("the server has no setting %s", name);
     if (*place != '\0' && strstr(place, job->file.path) != place)
-        printf("note\t%s is also set in %s, which no longer counts.\n", name,
-               place);
+        printf("note\t%s is also set in %s, which %s counts.\n", name, place,
+               resets ? "still" : "no longer");
     if (!resets && config_step_matches("'*'", setting->value))
         printf("note\tThe quotes become part of the value of %s.\n", name);
     if (setting->restarts && (changed || setting->pending) &&
