@@ -62,12 +62,18 @@ static bool has_reported(void)
         record_get(&cluster.record, next_node()->server->name));
 }
 
-/* The other standbys stall too, so the primary stays. */
+/* The other standbys seem well, but do not claim, so the primary stays. */
 static const char *standby_restarts(void)
 {
     if (cluster.policy.acks + 2 > servers_count)
         return NULL;
     cluster_halt(next_node());
+    for (unsigned i = 0; i < servers_count; i++) {
+        struct machine *node = &cluster.nodes[i];
+
+        node->hangs = node != primary && node != next_node();
+        node->stalled = !node->hangs;
+    }
     cluster_await(has_reported);
     cluster_steps(STEPS);
     return has_reported() ? NULL

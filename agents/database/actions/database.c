@@ -203,6 +203,8 @@ static int run_notify(struct ocf *ocf)
     if (lifecycle_is_notice(NULL, "promote") ? turn_await(ocf, TURN_ROUTINE)
                                              : turn_await_unless_stalled(ocf))
         return lifecycle_notify(ocf);
+    if (lifecycle_is_notice("pre", "stop") && role_is_held(ocf))
+        leaving_note(ocf, getenv("OCF_RESKEY_CRM_meta_notify_stop_uname"));
     if (promotes_another)
         role_tell(ocf, ROLE_LOST);
     return OCF_SUCCESS;

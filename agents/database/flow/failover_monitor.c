@@ -553,15 +553,27 @@ static bool would_join_in_vain(struct failover *failover, const char *primary,
                FAILOVER_PORT_OPEN;
 }
 
-/* A successor would need this node's report again, while it waits for a primary that hangs. Commits can
- * do without it meanwhile. */
+/* A successor would need this node's report again, while it waits for a primary that hangs. The other
+ * standbys must be able to take over, and to acknowledge commits if it recovers. */
 static bool would_delay_failover(struct failover *failover,
                                  const struct record *record)
 {
-    return record_is_leased(record) &&
-           record_is_final(record, record_get(record, failover->self)) &&
-           failover->stalls(failover->online_context, record->primary) &&
-           failover_count_awaited(failover, record) >= record->acks;
+    void *context = failover->online_context;
+    unsigned others = 0;
+
+    if (!record_is_leased(record) ||
+        !record_is_final(record, record_get(record, failover->self)) ||
+        !failover->stalls(context, record->primary))
+        return false;
+    for (size_t i = 0; i < record->count; i++) {
+        const struct record_node *node = &record->nodes[i];
+
+        others += failover_is_candidate(failover, record, node) &&
+                  members_is_awaited(&failover->policy, node->name) &&
+                  failover->is_online(context, node->name) &&
+                  !failover->stalls(context, node->name);
+    }
+    return record->acks > 0 && others >= record->acks;
 }
 
 static enum failover_result join(struct failover *failover,

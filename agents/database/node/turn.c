@@ -9,7 +9,7 @@
 #include "agents/database/support/process.h"
 #include "agents/database/support/run_dir.h"
 
-enum { PAUSE_MS = 2, LOOK_MS = 50 };
+enum { PAUSE_MS = 2 };
 
 #define LOCK "flow.lock"
 #define REQUIRED "turns"
@@ -59,15 +59,16 @@ bool turn_await_unless_stalled(const struct ocf *ocf)
 {
     const uint64_t quick_ms = budget_action_ms(ocf, BUDGET_QUICK);
 
-    while (is_required(ocf) &&
-           !run_dir_lock(ocf, LOCK, ocf_now_ms() + LOOK_MS)) {
+    do {
         const enum pulse_fault fault = pulse_look(ocf).fault;
 
-        if (fault == PULSE_SERVER || fault == PULSE_DISK ||
-            ocf_now_ms() >= quick_ms)
+        if (fault == PULSE_SERVER || fault == PULSE_DISK)
             return false;
-    }
-    return true;
+        if (!is_required(ocf) || run_dir_lock(ocf, LOCK, 0))
+            return true;
+        poll(NULL, 0, PAUSE_MS);
+    } while (ocf_now_ms() < quick_ms);
+    return false;
 }
 
 static void give_turn(int signal)

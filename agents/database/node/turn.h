@@ -28,7 +28,7 @@ bool turn_take(const struct ocf *ocf, enum turn_rank rank, uint64_t until_ms);
  * false comes with a reason: the holder cannot be killed, as while it waits for a disk. */
 bool turn_await(const struct ocf *ocf, enum turn_rank rank);
 
-/* The same as TURN_ROUTINE, but gives up when this node's server or disk stalls, as the holder then does. */
+/* The same as TURN_ROUTINE, but false as soon as this node's server or disk stalls. */
 bool turn_await_unless_stalled(const struct ocf *ocf);
 
 /* A standby's monitor or step yields, since it may wait for a silent primary. It then ends with
