@@ -21,6 +21,7 @@ BuildRequires:  automake
 BuildRequires:  bzip2
 BuildRequires:  checkpolicy
 BuildRequires:  gcc
+BuildRequires:  libxcrypt-devel
 BuildRequires:  make
 BuildRequires:  nftables
 BuildRequires:  pkgconfig(cmocka)
