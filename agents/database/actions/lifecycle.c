@@ -335,8 +335,8 @@ int lifecycle_stop(struct ocf *ocf)
     forget_lag(ocf);
     program_look_briefly(ocf, &program);
     demotion_explain(ocf, &program, true);
-    record_store_make_way();
     contact_begin(&action, ocf);
+    record_store_make_way(&action.store);
     action.database.purpose = DATABASE_TO_STOP;
     action.database.deadline_ms = budget_action_ms(ocf, BUDGET_STOP);
     action.database.progress_ms = action.database.deadline_ms;
@@ -597,8 +597,8 @@ int lifecycle_demote(struct ocf *ocf)
     demotion_explain(ocf, &program, false);
     if (program.state == PROGRAM_STOPPED)
         return program.answered ? OCF_SUCCESS : halt_unmanaged(ocf);
-    record_store_make_way();
     contact_begin(&action, ocf);
+    record_store_make_way(&action.store);
     result = demotion_close(&action, program.state == PROGRAM_RUNS, CHANGE_MS);
     events_note_demotion(
         &action, program.state == PROGRAM_RUNS ? result : FAILOVER_FAILED);

@@ -35,11 +35,6 @@ void record_store_await_election(void)
     awaits_election = true;
 }
 
-void record_store_make_way(void)
-{
-    makes_way = true;
-}
-
 bool record_store_is_silent(void)
 {
     return silent;
@@ -151,6 +146,11 @@ static enum lack find_lack(const struct record_store_conn *store)
     return lack;
 }
 
+void record_store_make_way(const struct record_store_conn *store)
+{
+    makes_way = find_lack(store) == LACKS_QUORUM;
+}
+
 static bool is_worth_waiting(const struct record_store_conn *store,
                              uint64_t sent_ms)
 {
@@ -170,8 +170,7 @@ static int run_command(struct record_store_conn *store, size_t argc,
 {
     const uint64_t sent_ms = ocf_now_ms();
 
-    if ((silent || (makes_way && !awaits_election &&
-                    find_lack(store) == LACKS_REPLICAS)) &&
+    if ((silent || (makes_way && find_lack(store) == LACKS_REPLICAS)) &&
         !answers_reads(store, RETEST_MS))
         return ETIMEDOUT;
     int rc = ctl_command(store->ctl,

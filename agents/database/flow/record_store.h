@@ -63,9 +63,9 @@ bool record_store_is_silent(void);
 /* An exception to that: while the local replica has quorum, an election gets 10 s. */
 void record_store_await_election(void);
 
-/* For a stop or demotion that awaits no election: if the cluster has quorum, but most replicas do not run,
- * the group is not waited for at all. Pacemaker starts them only afterwards. */
-void record_store_make_way(void);
+/* Before a stop or demotion. If that begins without quorum, it does not wait for the replicas of the nodes
+ * that return meanwhile: Pacemaker starts those only afterwards. */
+void record_store_make_way(const struct record_store_conn *store);
 
 /* A key of keys.h, which lasts to the end of the block. `name` is NULL if it has only one place. */
 const char *record_store_key(char key[GROUP_KEY_BYTES], const char *format,

@@ -20,7 +20,7 @@
 #include "agents/database/driver.h"
 #include "agents/database/mysql/conn.h"
 
-/* Makes the server read-only, sets a standby's server_id, and disconnects its clients. Recent commits
+/* Makes the server read-only, sets a standby's server_id, and disconnects its clients. Commits
  * may wait for their acknowledgement until `patience_ms`. Returns 0; 1 on an error; or what
  * mysql_tail_must_wait has objected, and then the server is still read-write. */
 int mysql_read_only_close(const struct database *database,
