@@ -406,8 +406,12 @@ static void note_other_rules(struct config_change *change)
 {
     struct order *order = change->order;
 
-    if (ORDER_STEP(order, buf_text(&change->nodes), "config-read", "",
-                   "load") != COMMAND_GOOD)
+    order->quiet = true;
+    const int code =
+        ORDER_STEP(order, buf_text(&change->nodes), "config-read", "", "load");
+
+    order->quiet = false;
+    if (code != COMMAND_GOOD)
         return;
     const struct order_answer *last = &order->answers[order->count - 1];
     for (const struct order_answer *other = order->answers; other < last;
