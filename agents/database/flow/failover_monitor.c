@@ -559,17 +559,21 @@ static bool would_delay_failover(struct failover *failover,
                                  const struct record *record)
 {
     void *context = failover->online_context;
+    struct health health[RECORD_NODES];
     unsigned others = 0;
 
     if (!record_is_leased(record) ||
         !record_is_final(record, record_get(record, failover->self)) ||
-        !failover->stalls(context, record->primary))
+        !failover->stalls(context, record->primary) ||
+        failover->store->read_health(failover->store_context, record, health) !=
+            0)
         return false;
     for (size_t i = 0; i < record->count; i++) {
         const struct record_node *node = &record->nodes[i];
 
         others += failover_is_candidate(failover, record, node) &&
                   members_is_awaited(&failover->policy, node->name) &&
+                  health_replicates(&health[i], record) &&
                   failover->is_online(context, node->name) &&
                   !failover->stalls(context, node->name);
     }
