@@ -137,18 +137,6 @@ static bool force_read_lock(const struct database *database,
     return ok;
 }
 
-/* Whether a commit waits, and a standby is connected or may only be restarting. */
-static bool expects_ack(struct mysql_conn *conn)
-{
-    char which[WHICH_BYTES];
-
-    snprintf(which, sizeof which,
-             "(%s AND time<=%d OR command LIKE 'Binlog Dump%%')",
-             MYSQL_CLIENTS_WAITING, DRIVER_PATIENCE_MS / 1000);
-    return mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) > 0 &&
-           mysql_clients_count(conn, which) > 0;
-}
-
 /* Runs `statement`, which waits for all commits. `writable`: the server is read-write. Returns as
  * mysql_read_only_close. */
 static int await_commits(const struct database *database,
@@ -167,7 +155,8 @@ static int await_commits(const struct database *database,
         if (rc != 0)
             return rc;
         /* A long statement gets no patience: all other writes wait meanwhile. */
-        if (ocf_now_ms() < patience_ms && expects_ack(conn))
+        if (ocf_now_ms() < patience_ms &&
+            mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) > 0)
             continue;
         if (statement == READ_LOCK) {
             /* If no commit waits yet, add a probe: without a standby, it holds up all
