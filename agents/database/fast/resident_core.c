@@ -59,8 +59,7 @@ enum cause {
     GRANTED,
     REFUSED,
     EXPIRED,
-    UNFIT,     /* it cannot serve, and it is time to offer the lease */
-    ABANDONED, /* refused for GIVE_UP_MS after that, in maintenance mode */
+    UNFIT, /* it cannot serve, and it is time to offer the lease */
     CAUSES
 };
 
@@ -107,10 +106,9 @@ static const struct transition {
     {SERVING,             GRANTED,     SAME,               admit_clients},
     {VERIFYING | SERVING, EXPIRED,     RESIDENT_ACQUIRING, lapse},
 
-    /* Either primary, if the voters do not answer. In maintenance mode no standby takes over,
-     * and a step may be unable to suspend the lease in the record. */
+    /* Either primary, if the voters do not answer. Its filter stays in maintenance mode too:
+     * a standby may have taken over before it knew of that. */
     {PROBES | HOLDS,      REFUSED,     SAME,               ask_again},
-    {PROBING | ACQUIRING, ABANDONED,   RESIDENT_IDLE,      stand_down},
 
     /* A primary that cannot serve. If no standby can either, it gets the lease back. */
     {VERIFYING | SERVING, UNFIT,       RESIDENT_ACQUIRING, offer},
@@ -542,9 +540,6 @@ static void on_grant(const struct turn *turn)
     if (turn->core->last_step.prepares_until_ms != 0 &&
         is_in(turn->core->state, PROBES))
         prepare_filter(turn);
-    if (!event->grant.held && has_given_up(turn) &&
-        turn->core->simulation.maintained)
-        fire(turn, ABANDONED);
     emit(turn, RESIDENT_END_RENEWAL, 0);
 }
 

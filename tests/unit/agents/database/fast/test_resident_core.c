@@ -27,8 +27,7 @@ static const char *const CAUSE_NAMES[CAUSES] = {[TOLD_IDLE] = "order idle",
                                                 [GRANTED] = "granted",
                                                 [REFUSED] = "refused",
                                                 [EXPIRED] = "expired",
-                                                [UNFIT] = "unfit",
-                                                [ABANDONED] = "abandoned"};
+                                                [UNFIT] = "unfit"};
 static const char *const EFFECT_NAMES[] = {
     [RESIDENT_ARM_FILTER] = "arm",
     [RESIDENT_ASK_LEASE] = "ask",
@@ -439,7 +438,7 @@ static const char *refuse_for_long(struct simulation simulation)
     return answer(refusal);
 }
 
-static void without_voters_only_maintenance_removes_the_filter(void **state)
+static void without_voters_the_filter_stays_in_maintenance(void **state)
 {
     (void)state;
     assert_string_equal(refuse_for_long(FIRST), "end");
@@ -447,8 +446,8 @@ static void without_voters_only_maintenance_removes_the_filter(void **state)
     assert_false(last_value() & STEP_BACKED);
     assert_string_equal(
         refuse_for_long((struct simulation){.maintained = true, .rank = -1}),
-        "remove end");
-    assert_int_equal(core.state, RESIDENT_IDLE);
+        "end");
+    assert_int_equal(core.state, RESIDENT_ACQUIRING);
 }
 
 /* Returns the time from the end of an offer to the next one. */
@@ -724,7 +723,7 @@ int main(void)
         cmocka_unit_test(a_filter_that_fails_is_not_opened_and_is_reported),
         cmocka_unit_test(a_probe_needs_no_filter_and_its_lease_carries_over),
         cmocka_unit_test(a_successor_gets_its_filter_within_its_step),
-        cmocka_unit_test(without_voters_only_maintenance_removes_the_filter),
+        cmocka_unit_test(without_voters_the_filter_stays_in_maintenance),
         cmocka_unit_test(an_unfit_primary_offers_its_lease_ever_more_rarely),
         cmocka_unit_test(an_unmanaged_primary_offers_nothing),
         cmocka_unit_test(a_standby_leaves_the_lease_to_better_candidates),
