@@ -30,7 +30,7 @@ void pgsql_restoring_resume(struct pgsql_session *session,
 bool pgsql_restoring_may_catch_up(struct pgsql_session *session,
                                   const struct driver_status *status);
 
-/* Begins that wait anew, as for a new source. */
+/* Restarts the time limit of pgsql_restoring_may_catch_up. Call it when the source changes. */
 void pgsql_restoring_reset(const struct pgsql_session *session);
 
 #endif
