@@ -8,6 +8,7 @@
  *      failover_site.c      a second site
  *      failover_lease.c     when the record relies on the lease
  *      failover_promote.c   promotion
+ *      failover_serve.c     a writable primary's members
  *      failover_monitor.c   the monitors
  *      failover_fast.c      going ahead of Pacemaker, and being confirmed
  */
@@ -157,5 +158,17 @@ enum failover_result failover_promote_reported(struct failover *failover);
 /* failover_open_server, if its site allows that. */
 enum failover_result failover_promote_server(struct failover *failover,
                                              const struct record *record);
+
+/* --- failover_serve.c --- */
+
+/* Records that the node has data, in case it returns empty after a crash. True if *record
+ * has changed. */
+bool failover_note_first_write(struct record *record, const char *self,
+                               const struct driver_status *status);
+
+/* For the record's primary, which is writable. */
+enum failover_result failover_keep_serving(struct failover *failover,
+                                           struct record *record,
+                                           const struct driver_status *status);
 
 #endif
