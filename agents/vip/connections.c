@@ -143,9 +143,9 @@ int connections_end_clients(const struct ip *ip, unsigned *ended)
     return end_all(&search, ended);
 }
 
-int connections_abort_attempts(uid_t uid, const struct ip *host, uint16_t port)
+int connections_abort(uid_t uid, const struct ip *host, uint16_t port, bool all)
 {
-    struct search search = {.states = 1U << TCP_SYN_SENT,
+    struct search search = {.states = all ? OPEN : 1U << TCP_SYN_SENT,
                             .other = host->family != 0 ? host : NULL,
                             .port = port,
                             .uid = uid};

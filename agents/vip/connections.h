@@ -24,9 +24,10 @@ int connections_end_silent(uid_t uid, const struct peer *peer, unsigned *ended);
 /* Whether that would end one. */
 bool connections_is_silent(uid_t uid, const struct peer *peer);
 
-/* Makes that user's pending attempts to connect to `port` of `host` fail. A zeroed one means any
- * host. Returns likewise. */
-int connections_abort_attempts(uid_t uid, const struct ip *host, uint16_t port);
+/* Makes that user's pending attempts to connect to `port` of `host` fail, and with `all` its connections
+ * too. A zeroed one means any host. Returns likewise. */
+int connections_abort(uid_t uid, const struct ip *host, uint16_t port,
+                      bool all);
 
 /* Of those whose end on this node is `ip`, the ones whose client may be waiting. `diag` is from
  * netlink_open(NETLINK_SOCK_DIAG). 0 or errno. */

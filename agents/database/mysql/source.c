@@ -77,47 +77,53 @@ const char *mysql_source_filter(const struct mysql_conn *conn)
     return NULL;
 }
 
-enum { PATIENCE_MS = 15, PAUSE_MS = 3 };
+enum {
+    FAST_MS = 15,     /* until an attempt to connect is aborted */
+    FENCED_MS = 1500, /* the same without failover=fast */
+    RESET_MS = 250,   /* from then until connections are reset too */
+    PAUSE_MS = 3
+};
 
-struct attempts {
+struct stopping {
     uid_t uid;
     struct ip host;
     uint16_t port;
     atomic_bool stopped;
 };
 
-static void abort_attempts(void *context)
+static void abort_connections(void *context)
 {
-    struct attempts *attempts = context;
+    struct stopping *stopping = context;
+    const uint64_t reset_ms = ocf_now_ms() + RESET_MS;
 
-    while (!attempts->stopped &&
-           connections_abort_attempts(attempts->uid, &attempts->host,
-                                      attempts->port) == 0)
+    while (!stopping->stopped &&
+           connections_abort(stopping->uid, &stopping->host, stopping->port,
+                             ocf_now_ms() >= reset_ms) == 0)
         poll(NULL, 0, PAUSE_MS);
 }
 
 bool mysql_source_stop(const struct ocf *ocf, struct mysql_conn *conn,
                        const char *threads)
 {
-    const struct passwd *user =
-        strcmp(ocf_text(ocf, DATABASE_FAILOVER), "fast") == 0
-            ? getpwnam(ocf_text(ocf, MYSQL_USER))
-            : NULL;
-    bool hurries = user != NULL && mysql_source_query(conn);
-    struct attempts attempts = {
+    const bool fast = strcmp(ocf_text(ocf, DATABASE_FAILOVER), "fast") == 0;
+    const struct passwd *user = getpwnam(ocf_text(ocf, MYSQL_USER));
+    const bool hurries = user != NULL && mysql_source_query(conn) &&
+                         *mysql_source_host(conn) != '\0' &&
+                         !mysql_source_is_stopped(conn, "IO");
+    struct stopping stopping = {
         .port = (uint16_t)ocf_number(ocf, MYSQL_REPLICATION_PORT)};
     struct overdue overdue;
     bool done;
 
     if (hurries) {
-        attempts.uid = user->pw_uid;
-        ip_parse(mysql_source_host(conn), &attempts.host);
-        overdue_begin(&overdue, ocf_now_ms() + PATIENCE_MS, abort_attempts,
-                      &attempts);
+        stopping.uid = user->pw_uid;
+        ip_parse(mysql_source_host(conn), &stopping.host);
+        overdue_begin(&overdue, ocf_now_ms() + (fast ? FAST_MS : FENCED_MS),
+                      abort_connections, &stopping);
     }
     done = mysql_conn_exec(conn, "STOP %s %s", mysql_dialect_of(conn)->standby,
                            threads);
-    attempts.stopped = true;
+    stopping.stopped = true;
     if (hurries)
         overdue_end(&overdue);
     return done;
