@@ -11,6 +11,7 @@ enum {
     UNRANKED_MS = 8000, /* its limit, while a standby is no candidate */
     OFFERS_MS = 8000,   /* the longest time between two offers */
     FOLLOW_MS = 250,
+    ORDER_MS = 250,    /* for a step to give its order */
     GIVE_UP_MS = 1000, /* after a lapse */
     DRIFT_MS = 30000,  /* until an assessment that is not urgent */
     IDLE_MS = 60000,
@@ -336,12 +337,18 @@ static bool has_given_up(const struct turn *turn)
 /* The record may still be writable, through Corosync, so a step can suspend the lease. */
 static void ask_again(const struct turn *turn)
 {
+    struct resident_core *core = turn->core;
+    const uint64_t renewal_ms = core->order.lease_ms / RENEWALS;
+
     /* The holder may release it. */
-    turn->core->lease.due_ms =
-        turn->now_ms + earlier(turn->event->grant.wait_ms,
-                               turn->core->order.lease_ms / RENEWALS);
-    if (has_given_up(turn))
-        note_backing(turn, false);
+    core->lease.due_ms =
+        turn->now_ms + earlier(turn->event->grant.wait_ms, renewal_ms);
+    if (!has_given_up(turn))
+        return;
+    note_backing(turn, false);
+    /* That step's order would wait for another request that no majority answers. */
+    if (turn->now_ms - core->lease.asked_ms > 2 * renewal_ms)
+        core->lease.due_ms = turn->now_ms + earlier(renewal_ms, ORDER_MS);
 }
 
 static void lose_backing(const struct turn *turn)

@@ -450,6 +450,18 @@ static void without_voters_the_filter_stays_in_maintenance(void **state)
     assert_int_equal(core.state, RESIDENT_ACQUIRING);
 }
 
+static void an_unanswered_request_leaves_time_for_an_order(void **state)
+{
+    (void)state;
+    refuse_for_long(FIRST);
+    assert_string_equal(tell(RESIDENT_ON_RENEWED), "step");
+    assert_string_equal(tick_after(RENEW_MS), "arm ask");
+    now_ms += LEASE_MS;
+    answer((struct step_grant){.wait_ms = 0});
+    assert_string_equal(tick_after(RENEW_MS - 1), "");
+    assert_string_equal(tick_after(1), "arm ask");
+}
+
 /* Returns the time from the end of an offer to the next one. */
 static uint64_t serve_after_offer(void)
 {
@@ -724,6 +736,7 @@ int main(void)
         cmocka_unit_test(a_probe_needs_no_filter_and_its_lease_carries_over),
         cmocka_unit_test(a_successor_gets_its_filter_within_its_step),
         cmocka_unit_test(without_voters_the_filter_stays_in_maintenance),
+        cmocka_unit_test(an_unanswered_request_leaves_time_for_an_order),
         cmocka_unit_test(an_unfit_primary_offers_its_lease_ever_more_rarely),
         cmocka_unit_test(an_unmanaged_primary_offers_nothing),
         cmocka_unit_test(a_standby_leaves_the_lease_to_better_candidates),
