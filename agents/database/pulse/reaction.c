@@ -108,7 +108,10 @@ static bool read_group(struct episode *episode)
         if (pulse_is_noted(&action->store, node))
             episode->noted_until_ms[i] = ocf_now_ms() + JUDGEMENT_RECOVERY_MS;
         facts->noted[i] = ocf_now_ms() < episode->noted_until_ms[i];
-        if (!action->failover.is_online(action, node))
+        /* Corosync takes seconds to notice a cut, and a server that is killed cannot recover. */
+        if (!action->failover.is_online(action, node) ||
+            (facts->pulse.fault != PULSE_LINK && !facts->noted[i] &&
+             action->failover.falters(action, node)))
             facts->health[i] = (struct health){.state = HEALTH_UNKNOWN};
         if (facts->health[i].promoted)
             episode->promoted_ms = ocf_now_ms();
@@ -124,6 +127,7 @@ static bool read_facts(struct episode *episode)
     struct program_seen program;
 
     program_look(ocf, &program);
+    facts->pulse = pulse_look(ocf);
     if (!read_group(episode))
         return false;
     facts->self = episode->action.self;
