@@ -364,15 +364,21 @@ int program_begin(const struct ocf *ocf)
     return code;
 }
 
-int program_kill(const struct ocf *ocf)
+static void ignore_interruptions(void)
 {
     signal(PROGRAM_INTERRUPT, SIG_DFL);
+    signal(PROGRAM_HUNG, SIG_DFL);
+}
+
+int program_kill(const struct ocf *ocf)
+{
+    ignore_interruptions();
     return tell(ocf, "end 0\n");
 }
 
 int program_end(const struct ocf *ocf)
 {
-    signal(PROGRAM_INTERRUPT, SIG_DFL);
+    ignore_interruptions();
     return tell(ocf, "end %" PRIu64 "\n", left_ms(ocf));
 }
 
@@ -388,8 +394,7 @@ int program_stop(const struct ocf *ocf)
 
 int program_signal(const struct ocf *ocf, const char *signal)
 {
-    sigaction(PROGRAM_INTERRUPT, &(struct sigaction){.sa_handler = SIG_DFL},
-              NULL);
+    ignore_interruptions();
     return tell(ocf, "signal %s\n", signal);
 }
 

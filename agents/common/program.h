@@ -197,8 +197,9 @@ bool program_serves(const struct ocf *ocf, unsigned port, const char *word,
  * environment. OCF_ERR_GENERIC when it fails. */
 int program_run(const struct ocf *ocf, const char *command);
 
-/* Ignored by default. An action may let it end the action; program_end and program_signal revoke
+/* Ignored by default. An action may let them end the action; program_end and program_signal revoke
  * that, because the program may have to be started again. */
 #define PROGRAM_INTERRUPT SIGURG
+#define PROGRAM_HUNG SIGWINCH
 
 #endif

@@ -239,6 +239,19 @@ static bool is_in_hand(struct ocf *ocf, struct program_seen *program)
     return later.state == PROGRAM_IDLE;
 }
 
+/* The holder may hang with the server. */
+static bool await_turn_to_monitor(const struct ocf *ocf)
+{
+    struct program_seen program;
+
+    if (fast_is_wanted(ocf) && !ocf_is_probe(ocf)) {
+        program_look_briefly(ocf, &program);
+        if (program.state == PROGRAM_RUNS)
+            turn_yield_monitor(ocf, program.promoted);
+    }
+    return turn_await(ocf, TURN_ROUTINE);
+}
+
 static int run_monitor(struct ocf *ocf)
 {
     struct program_seen program;
@@ -249,7 +262,7 @@ static int run_monitor(struct ocf *ocf)
     if (ocf_good(ocf, DATABASE_GROUP))
         order_listener_want(ocf_text(ocf, DATABASE_GROUP));
     leaving_review(ocf);
-    if (!turn_await(ocf, TURN_ROUTINE)) {
+    if (!await_turn_to_monitor(ocf)) {
         if (is_in_hand(ocf, &program))
             return program.promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
         if (!turn_await(ocf, TURN_CHANGE))

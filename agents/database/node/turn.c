@@ -12,6 +12,7 @@
 enum { PAUSE_MS = 2 };
 
 #define LOCK "flow.lock"
+#define MONITOR_LOCK "monitor.lock"
 #define REQUIRED "turns"
 
 void turn_require(const struct ocf *ocf)
@@ -92,4 +93,15 @@ static void give_turn_promoted(int signal)
 void turn_yield_promoted(void)
 {
     signal(PROGRAM_INTERRUPT, give_turn_promoted);
+}
+
+void turn_yield_monitor(const struct ocf *ocf, bool promoted)
+{
+    signal(PROGRAM_HUNG, promoted ? give_turn_promoted : give_turn);
+    run_dir_lock(ocf, MONITOR_LOCK, 0);
+}
+
+void turn_interrupt_monitor(const struct ocf *ocf)
+{
+    run_dir_signal(ocf, MONITOR_LOCK, PROGRAM_HUNG);
 }

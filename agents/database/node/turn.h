@@ -38,4 +38,9 @@ void turn_yield(bool yields);
 /* The same for a relay's, which then reports that it runs promoted. */
 void turn_yield_promoted(void);
 
+/* After the first, the second ends a monitor in either role, also while that waits for the turn.
+ * Pacemaker's notifications for this node queue behind it. */
+void turn_yield_monitor(const struct ocf *ocf, bool promoted);
+void turn_interrupt_monitor(const struct ocf *ocf);
+
 #endif

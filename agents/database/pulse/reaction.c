@@ -10,6 +10,7 @@
 #include "agents/database/fast/simulation.h"
 #include "agents/database/node/events.h"
 #include "agents/database/node/role.h"
+#include "agents/database/node/turn.h"
 #include "agents/database/pulse/remedy.h"
 #include "agents/database/report/pulse.h"
 #include "agents/database/support/incident.h"
@@ -20,7 +21,8 @@ enum {
     RENEW_MS = 1000,
     ROUND_MS = 100,
     GROUP_MS = 2000,
-    PERMIT_MS = 5000
+    PERMIT_MS = 5000,
+    TAKEOVER_MS = 15000
 };
 
 #define NOTE_LASTS_MS "4000"
@@ -87,6 +89,7 @@ struct episode {
     uint64_t permit_ms;   /* until when `refusal` holds */
     const char *refusal;  /* of a failover; NULL: it is allowed */
     uint64_t promoted_ms; /* when a node was last seen to be promoted */
+    uint64_t ending_ms;   /* when a takeover first waited for a restart */
     bool moving;
 };
 
@@ -205,6 +208,17 @@ static void apply(struct episode *episode, enum remedy remedy)
         role_tell(ocf, ROLE_LOST);
 }
 
+/* If the takeover does not succeed, a monitor has to time out. */
+static void free_pacemaker(struct episode *episode)
+{
+    if (!remedy_delays_restart(&episode->facts))
+        return;
+    if (episode->ending_ms == 0)
+        episode->ending_ms = ocf_now_ms();
+    if (ocf_now_ms() < episode->ending_ms + TAKEOVER_MS)
+        turn_interrupt_monitor(episode->action.ocf);
+}
+
 void reaction_remedy(struct ocf *ocf)
 {
     struct episode episode = {.promoted_ms = ocf_now_ms()};
@@ -212,8 +226,10 @@ void reaction_remedy(struct ocf *ocf)
     while (pulse_look(ocf).fault != PULSE_WELL) {
         ocf_renew_deadline(ocf);
         action_begin_apart(&episode.action, ocf);
-        if (read_facts(&episode))
+        if (read_facts(&episode)) {
+            free_pacemaker(&episode);
             apply(&episode, remedy_choose(&episode.facts));
+        }
         action_end(&episode.action);
         poll(NULL, 0, ROUND_MS);
     }

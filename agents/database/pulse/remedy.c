@@ -98,3 +98,20 @@ enum remedy remedy_choose(const struct remedy_facts *facts)
                ? REMEDY_FAIL
                : REMEDY_NONE;
 }
+
+bool remedy_delays_restart(const struct remedy_facts *facts)
+{
+    const struct record *record = &facts->record;
+
+    if (facts->pulse.fault != PULSE_SERVER || !record->ending)
+        return false;
+    for (size_t i = 0; i < record->count; i++) {
+        const struct record_node *node = &record->nodes[i];
+
+        if (!is_self(facts, node->name) && facts->health[i].withdrawn &&
+            !node->final &&
+            (node->member || record_is_primary(record, node->name)))
+            return true;
+    }
+    return false;
+}

@@ -61,6 +61,7 @@
  *
  *   lock              held by
  *   flow.lock         the one action or step that works on the node (turn.h)
+ *   monitor.lock      a monitor that may be interrupted (turn.h)
  *   resident.lock     the resident process
  *   pulse.lock        hotwarm-pulse
  *   disks.lock        its child that has files open on the server's disks
