@@ -146,7 +146,7 @@ int connections_end_clients(const struct ip *ip, unsigned *ended)
 int connections_abort(uid_t uid, const struct ip *host, uint16_t port, bool all)
 {
     struct search search = {.states = all ? OPEN : 1U << TCP_SYN_SENT,
-                            .other = host->family != 0 ? host : NULL,
+                            .other = host,
                             .port = port,
                             .uid = uid};
     unsigned ended;

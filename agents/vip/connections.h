@@ -25,7 +25,7 @@ int connections_end_silent(uid_t uid, const struct peer *peer, unsigned *ended);
 bool connections_is_silent(uid_t uid, const struct peer *peer);
 
 /* Makes that user's pending attempts to connect to `port` of `host` fail, and with `all` its connections
- * too. A zeroed one means any host. Returns likewise. */
+ * too. Returns likewise. */
 int connections_abort(uid_t uid, const struct ip *host, uint16_t port,
                       bool all);
 

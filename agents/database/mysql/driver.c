@@ -330,7 +330,7 @@ static int fetch_from(struct mysql_session *session, const char *node,
         (mysql_source_runs(session->conn, "IO") ||
          mysql_source_is_stopped(session->conn, "IO")))
         return rc;
-    mysql_conn_exec(session->conn, "STOP %s", session->dialect->standby);
+    mysql_source_stop(session->ocf, session->conn, "");
     mysql_conn_exec(session->conn, "RESET %s ALL", session->dialect->standby);
     if (!truncated && mysql_crash_marker_remove(session->ocf) != 0)
         return 1;

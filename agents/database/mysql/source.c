@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "agents/database/mysql/dialect.h"
+#include "agents/database/mysql/hosts.h"
 #include "agents/database/mysql/param.h"
 #include "agents/vip/connections.h"
 #include "lib/overdue.h"
@@ -34,12 +35,16 @@ const char *mysql_source_text(const struct mysql_conn *conn, const char *before,
     return mysql_conn_text(conn, column);
 }
 
+static uint16_t port_of(const struct mysql_conn *conn)
+{
+    return (uint16_t)strtoul(mysql_source_text(conn, "", "_Port"), NULL, 10);
+}
+
 bool mysql_source_has_old_port(const struct ocf *ocf,
                                const struct mysql_conn *conn)
 {
     return strcmp(mysql_source_host(conn), LINK_TO_SERVER) == 0 &&
-           strtoll(mysql_source_text(conn, "", "_Port"), NULL, 10) !=
-               ocf_number(ocf, DATABASE_SITE_PORT);
+           port_of(conn) != ocf_number(ocf, DATABASE_SITE_PORT);
 }
 
 static const char *running(const struct mysql_conn *conn, const char *thread)
@@ -86,19 +91,32 @@ enum {
 
 struct stopping {
     uid_t uid;
-    struct ip host;
+    char hosts[MYSQL_HOSTS_BYTES];
     uint16_t port;
     atomic_bool stopped;
 };
 
+/* False if the kernel cannot. */
+static bool abort_each(const struct stopping *stopping, bool all)
+{
+    char hosts[MYSQL_HOSTS_BYTES], *rest = hosts;
+    struct ip host;
+
+    memcpy(hosts, stopping->hosts, sizeof hosts);
+    while (rest != NULL) {
+        if (ip_parse(strsep(&rest, ","), &host) &&
+            connections_abort(stopping->uid, &host, stopping->port, all) != 0)
+            return false;
+    }
+    return true;
+}
+
 static void abort_connections(void *context)
 {
-    struct stopping *stopping = context;
+    const struct stopping *stopping = context;
     const uint64_t reset_ms = ocf_now_ms() + RESET_MS;
 
-    while (!stopping->stopped &&
-           connections_abort(stopping->uid, &stopping->host, stopping->port,
-                             ocf_now_ms() >= reset_ms) == 0)
+    while (!stopping->stopped && abort_each(stopping, ocf_now_ms() >= reset_ms))
         poll(NULL, 0, PAUSE_MS);
 }
 
@@ -108,16 +126,16 @@ bool mysql_source_stop(const struct ocf *ocf, struct mysql_conn *conn,
     const bool fast = strcmp(ocf_text(ocf, DATABASE_FAILOVER), "fast") == 0;
     const struct passwd *user = getpwnam(ocf_text(ocf, MYSQL_USER));
     const bool hurries = user != NULL && mysql_source_query(conn) &&
-                         *mysql_source_host(conn) != '\0' &&
+                         port_of(conn) != 0 &&
                          !mysql_source_is_stopped(conn, "IO");
-    struct stopping stopping = {
-        .port = (uint16_t)ocf_number(ocf, MYSQL_REPLICATION_PORT)};
+    struct stopping stopping = {.port = 0};
     struct overdue overdue;
     bool done;
 
     if (hurries) {
         stopping.uid = user->pw_uid;
-        ip_parse(mysql_source_host(conn), &stopping.host);
+        stopping.port = port_of(conn);
+        mysql_hosts_list(ocf, mysql_source_host(conn), stopping.hosts);
         overdue_begin(&overdue, ocf_now_ms() + (fast ? FAST_MS : FENCED_MS),
                       abort_connections, &stopping);
     }
