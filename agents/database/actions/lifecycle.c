@@ -159,15 +159,18 @@ static enum failover_result monitor_standby(struct action *action)
     return role_publish(action, result, false);
 }
 
-/* As after an outage. That server comes up read-only, and the next promotion waits for this start. */
-static bool starts_with_primary(struct action *action)
+/* The next promotion would wait for this start's attempt to follow, which nothing can interrupt. A primary
+ * that starts too, as after an outage, comes up read-only. */
+static bool is_primary_away(struct action *action)
 {
     struct record record;
 
     return record_store_group.read(&action->store, &record) == 0 &&
            record.term > 0 && record_is_primary(&record, record.primary) &&
-           node_list_has(getenv("OCF_RESKEY_CRM_meta_notify_start_uname"),
-                         record.primary);
+           (node_list_has(getenv("OCF_RESKEY_CRM_meta_notify_start_uname"),
+                          record.primary) ||
+            action->failover.try_port(action, record.primary) ==
+                FAILOVER_PORT_SILENT);
 }
 
 /* For a server that has just started. */
@@ -176,7 +179,7 @@ static enum failover_result join(struct action *action)
     const enum failover_result result =
         failover_demote(&action->failover, false);
 
-    return result == FAILOVER_DONE && !starts_with_primary(action)
+    return result == FAILOVER_DONE && !is_primary_away(action)
                ? monitor_standby(action)
                : role_publish_health(action, result, false);
 }
@@ -437,8 +440,10 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
     if (program.state == PROGRAM_STOPPED || program.state == PROGRAM_IDLE) {
         if (ocf_is_probe(ocf) && !program.answered)
             probe_report(ocf);
-        /* A demotion may have stopped it, which nobody else reports. */
-        code = !program.answered && first_monitor_is_awaited()
+        /* A demotion may have stopped it, which nobody else reports. A standby's recovery begins
+         * with a notification, which waits for this monitor. */
+        code = ocf_role(ocf) != OCF_ROLE_PROMOTED ||
+                       (!program.answered && first_monitor_is_awaited())
                    ? OCF_NOT_RUNNING
                    : ocf_not_running(ocf);
         /* Processes that a crashed server leaves behind still belong to hotwarm-program. */

@@ -452,6 +452,7 @@ static bool work(struct step *step, const struct record *record, bool promoted)
     step->order.again =
         result == FAILOVER_UNKNOWN || failover->out.followed ||
         step->order.applying || failover->out.in_doubt ||
+        (record->ending && result == FAILOVER_BUSY) ||
         (result == FAILOVER_WAITS &&
          record_is_left_behind(record, record_get(record, action->self))) ||
         (failover->mode.goes_ahead && result != FAILOVER_DONE);
