@@ -102,13 +102,13 @@ static int demote(void *context)
                         "SKIPME", "yes") ||
          !REDIS_COMMAND(redis->conn, "CLIENT", "KILL", "TYPE", "pubsub")))
         return redis_session_fail(redis, "cannot disconnect the clients");
-    /* No rewrite may begin now: an AOF that changes after a stop counts as foreign. And a
-     * shutdown would wait ten seconds for a replica that is lost. */
+    /* No rewrite may begin now: an AOF that changes after a stop counts as foreign. */
     if (redis->database->purpose == DATABASE_TO_STOP &&
         !REDIS_COMMAND(redis->conn, "CONFIG", "SET",
-                       "auto-aof-rewrite-percentage", "0", "shutdown-timeout",
-                       "1"))
-        return redis_session_fail(redis, "cannot prepare the shutdown");
+                       "auto-aof-rewrite-percentage", "0"))
+        return redis_session_fail(redis, "cannot disable AOF rewrites");
+    if (redis->database->purpose == DATABASE_TO_STOP)
+        redis_replication_skip_lost(redis);
     rc = redis_observe_server(redis);
     return rc != 0 ? rc : redis_observe_save(redis, REDIS_ISOLATED);
 }
