@@ -244,7 +244,7 @@ static bool await_turn_to_monitor(const struct ocf *ocf)
 {
     struct program_seen program;
 
-    if (fast_is_wanted(ocf) && !ocf_is_probe(ocf)) {
+    if (fast_is_wanted(ocf) && action_is_pacemakers() && !ocf_is_probe(ocf)) {
         program_look_briefly(ocf, &program);
         if (program.state == PROGRAM_RUNS)
             turn_yield_monitor(ocf, program.promoted);

@@ -82,6 +82,8 @@ static void give_turn(int signal)
 void turn_yield(bool yields)
 {
     signal(PROGRAM_INTERRUPT, yields ? give_turn : SIG_DFL);
+    if (!yields)
+        signal(PROGRAM_HUNG, SIG_DFL);
 }
 
 static void give_turn_promoted(int signal)

@@ -39,7 +39,7 @@ void turn_yield(bool yields);
 void turn_yield_promoted(void);
 
 /* After the first, the second ends a monitor in either role, also while that waits for the turn.
- * Pacemaker's notifications for this node queue behind it. */
+ * Pacemaker's notifications for this node queue behind it. turn_yield(false) revokes that too. */
 void turn_yield_monitor(const struct ocf *ocf, bool promoted);
 void turn_interrupt_monitor(const struct ocf *ocf);
 

@@ -109,7 +109,7 @@ bool remedy_delays_restart(const struct remedy_facts *facts)
         const struct record_node *node = &record->nodes[i];
 
         if (!is_self(facts, node->name) && facts->health[i].withdrawn &&
-            !node->final &&
+            !record_is_final(record, node) &&
             (node->member || record_is_primary(record, node->name)))
             return true;
     }
