@@ -200,12 +200,15 @@ static bool is_backed(const struct lease *lease, struct lease_name *row,
 
     for (unsigned i = 0; i < config->count; i++) {
         uint32_t node = config->voters[i].node;
-        const struct lease_voter *voter = place_of(row, node);
+        struct lease_voter *voter = place_of(row, node);
 
+        /* It may return as a new process, which backs nobody at first. */
+        if (voter->node == node &&
+            !lease->calls.is_present(lease->calls.context, node))
+            *voter = (struct lease_voter){.node = 0};
         votes += voter->node == node &&
                  now_ms - voter->at_ms < LATELY_MS + row->ms &&
-                 !lease_is_silent(lease, node, now_ms) &&
-                 lease->calls.is_present(lease->calls.context, node);
+                 !lease_is_silent(lease, node, now_ms);
     }
     return votes >= config_majority(config);
 }

@@ -353,6 +353,24 @@ static void a_restarted_voter_backs_nobody(void **state)
     assert_true(take(3).granted);
 }
 
+static void a_voter_that_was_absent_has_to_agree_again(void **state)
+{
+    (void)state;
+    begin(3);
+    take(1);
+    assert_true(take(1).backed);
+    nodes[3].cut = true;
+    assert_false(take(1).backed);
+    nodes[3].cut = false;
+    restart(3);
+    /* Any message ends its silence. */
+    lease_hear(&nodes[1].lease, 3, (const uint8_t *)"", 1, now);
+    assert_false(take(1).backed);
+    now += LEASE_MAX_MS;
+    take(1);
+    assert_true(take(1).backed);
+}
+
 static void kept_promises_back_the_holder_at_once(void **state)
 {
     (void)state;
@@ -427,6 +445,7 @@ int main(void)
         cmocka_unit_test(an_older_voter_extends_a_lease),
         cmocka_unit_test(two_voters_back_no_successor),
         cmocka_unit_test(a_restarted_voter_backs_nobody),
+        cmocka_unit_test(a_voter_that_was_absent_has_to_agree_again),
         cmocka_unit_test(kept_promises_back_the_holder_at_once),
         cmocka_unit_test(never_two_holders),
         cmocka_unit_test(cut_messages_promise_nothing),
