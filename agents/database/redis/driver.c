@@ -108,7 +108,7 @@ static int demote(void *context)
                        "auto-aof-rewrite-percentage", "0"))
         return redis_session_fail(redis, "cannot disable AOF rewrites");
     if (redis->database->purpose == DATABASE_TO_STOP)
-        redis_replication_skip_lost(redis);
+        redis_sync_disconnect_lost(redis);
     rc = redis_observe_server(redis);
     return rc != 0 ? rc : redis_observe_save(redis, REDIS_ISOLATED);
 }

@@ -1,14 +1,11 @@
 #include "agents/database/redis/replication.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "agents/database/redis/endpoint.h"
 #include "agents/database/redis/start.h"
 #include "agents/database/support/budget.h"
-#include "lib/knock.h"
 
 /* A min-replicas-max-lag of 0 would disable min-replicas-to-write. */
 #define DONOR_MAX_LAG "3"
@@ -147,36 +144,4 @@ int redis_replication_start(struct redis_session *redis, const char *node,
     explicit_bzero(&own, sizeof own);
     explicit_bzero(&login, sizeof login);
     return done ? 0 : redis_session_fail(redis, "cannot start replication");
-}
-
-void redis_replication_skip_lost(struct redis_session *redis)
-{
-    enum { SILENT_S = 2 };
-    const struct redis_info *info = &redis->info;
-    const struct nodes *links = &redis->database->links;
-    struct knock knocks[NODES_MAX];
-    size_t count = 0;
-    struct redis_endpoint own;
-
-    if (info->standby_count == 0)
-        return;
-    const unsigned port = redis_endpoint_read(redis->conn, &redis->config, &own)
-                              ? (unsigned)strtoul(own.port, NULL, 10)
-                              : 0;
-
-    explicit_bzero(&own, sizeof own);
-    for (unsigned i = 0; i < info->standby_count; i++) {
-        if (port == 0 || info->standbys[i].silent_s < SILENT_S)
-            return;
-    }
-    for (size_t i = 0; i < links->count; i++) {
-        if (strcasecmp(links->list[i].name, redis->database->self) != 0)
-            knocks[count++] = (struct knock){links->list[i].address, port, 0};
-    }
-    knock_all(knocks, count);
-    for (size_t i = 0; i < count; i++) {
-        if (knocks[i].error == 0)
-            return;
-    }
-    REDIS_COMMAND(redis->conn, "CONFIG", "SET", "shutdown-timeout", "0");
 }

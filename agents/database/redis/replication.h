@@ -33,10 +33,6 @@ int redis_replication_start(struct redis_session *redis, const char *node,
 bool redis_replication_allow_unsaved(struct redis_conn *conn);
 void redis_replication_forbid_unsaved(struct redis_conn *conn);
 
-/* A shutdown waits until the replicas have everything. This turns that off if all of them are lost:
- * they do not acknowledge, and no other node has its port open. */
-void redis_replication_skip_lost(struct redis_session *redis);
-
 /* If one of these returns false, the connection's `error` has the message. */
 
 /* Sets masteruser and masterauth on the local server. */

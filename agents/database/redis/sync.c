@@ -5,7 +5,9 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agents/database/redis/endpoint.h"
 #include "agents/database/redis/observe.h"
+#include "lib/knock.h"
 
 /* Default min-replicas-max-lag: for how many seconds a primary accepts writes without
  * contact to a standby. Redis needs up to two more to notice. */
@@ -45,6 +47,46 @@ static void disconnect_non_members(struct redis_session *redis,
                 sscanf(line, "id=%23[0-9]", id) == 1)
                 REDIS_COMMAND(redis->conn, "CLIENT", "KILL", "ID", id);
         }
+    }
+    free(list);
+}
+
+/* Of a line of CLIENT LIST. A replica that works sends something every second. */
+static bool is_lost(struct redis_session *redis, const char *line)
+{
+    enum { SILENT_S = 2 };
+    const char *idle = strstr(line, " idle=");
+    char address[REDIS_HOST_BYTES];
+    struct knock knock = {.port = 0};
+    struct redis_endpoint own;
+
+    if (idle == NULL || atoi(idle + strlen(" idle=")) < SILENT_S ||
+        !redis_info_client_host(line, address))
+        return false;
+    const char *node = database_node(redis->database, address);
+
+    if (node != address &&
+        redis_endpoint_read(redis->conn, &redis->config, &own))
+        knock.port = (unsigned)atoi(own.port);
+    explicit_bzero(&own, sizeof own);
+    if (knock.port == 0)
+        return false;
+    knock.host = database_address(redis->database, node);
+    knock_all(&knock, 1);
+    return knock.error != 0 && knock.error != KNOCK_UNRESOLVED;
+}
+
+void redis_sync_disconnect_lost(struct redis_session *redis)
+{
+    char *list = NULL, *rest, *line, id[24];
+
+    if (redis->info.connected_replicas > 0)
+        list = redis_conn_query(
+            redis->conn, REDIS_ARGV("CLIENT", "LIST", "TYPE", "replica"));
+    rest = list;
+    while ((line = strsep(&rest, "\n")) != NULL) {
+        if (sscanf(line, "id=%23[0-9]", id) == 1 && is_lost(redis, line))
+            REDIS_COMMAND(redis->conn, "CLIENT", "KILL", "ID", id);
     }
     free(list);
 }

@@ -21,4 +21,8 @@ int redis_sync_set(void *context, const struct driver_sync *sync);
 /* Sets min-replicas-to-write to 1 or 0. Returns errors as session.h describes. */
 int redis_sync_set_min_replicas(struct redis_session *redis, bool standby);
 
+/* A shutdown waits until each replica has everything. This disconnects the nodes that have stopped
+ * acknowledging, and whose port is not open. */
+void redis_sync_disconnect_lost(struct redis_session *redis);
+
 #endif
