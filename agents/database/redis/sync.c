@@ -1,5 +1,6 @@
 #include "agents/database/redis/sync.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -54,13 +55,14 @@ static void disconnect_non_members(struct redis_session *redis,
 /* Of a line of CLIENT LIST. A replica that works sends something every second. */
 static bool is_lost(struct redis_session *redis, const char *line)
 {
-    enum { SILENT_S = 2 };
+    enum { SILENT_S = 5, KNOCKS_MS = 5000 };
     const char *idle = strstr(line, " idle=");
     char address[REDIS_HOST_BYTES];
     struct knock knock = {.port = 0};
     struct redis_endpoint own;
 
     if (idle == NULL || atoi(idle + strlen(" idle=")) < SILENT_S ||
+        ocf_now_ms() + KNOCKS_MS >= redis->database->deadline_ms ||
         !redis_info_client_host(line, address))
         return false;
     const char *node = database_node(redis->database, address);
@@ -73,7 +75,8 @@ static bool is_lost(struct redis_session *redis, const char *line)
         return false;
     knock.host = database_address(redis->database, node);
     knock_all(&knock, 1);
-    return knock.error != 0 && knock.error != KNOCK_UNRESOLVED;
+    return knock.error == ETIMEDOUT || knock.error == ECONNREFUSED ||
+           knock.error == EHOSTUNREACH || knock.error == ENETUNREACH;
 }
 
 void redis_sync_disconnect_lost(struct redis_session *redis)
