@@ -341,6 +341,8 @@ int lifecycle_stop(struct ocf *ocf)
     contact_begin(&action, ocf);
     record_store_make_way(&action.store);
     action.database.purpose = DATABASE_TO_STOP;
+    /* A stop gets the parameters of the last start or reload, and Pacemaker reloads no demoted instance. */
+    action.failover.policy.keeps_delay = action.kind->driver->suspend != NULL;
     action.database.deadline_ms = budget_action_ms(ocf, BUDGET_STOP);
     action.database.progress_ms = action.database.deadline_ms;
     if (program.state == PROGRAM_RUNS && !halt_hung(&action)) {

@@ -69,7 +69,7 @@ struct decision_policy {
     /* Lists of nodes (node_list.h). leaving: Pacemaker is about to stop these standbys. */
     const char *nofailover, *nosync, *leaving;
     const char *delayed; /* also in nofailover; unless strict, in nosync */
-    bool keeps_delay;    /* that parameter has a mistake, so no delay ends */
+    bool keeps_delay;    /* that parameter may be wrong, so no delay ends */
     /* Those of `expected` that the record lacks, for people; "": not known. */
     char unreported[DECISION_WHY_BYTES / 2];
     /* For each of the record's nodes. silent: it cannot be a source. forgot: it can, but
