@@ -113,9 +113,10 @@ static int launch(const struct ocf *ocf, const struct redis_config *config,
         add_option(&argv, "--aclfile", sources->acl);
     for (size_t i = 0; i < sizeof fixed_options / sizeof fixed_options[0]; i++)
         argv_add(&argv, "%s", fixed_options[i]);
-    if (ocf_given(ocf, REDIS_PORT))
-        add_option(&argv, tls ? "--tls-port" : "--port",
-                   ocf_text(ocf, REDIS_PORT));
+    if (ocf_given(ocf, REDIS_PORT)) {
+        argv_add(&argv, "%s", tls ? "--tls-port" : "--port");
+        argv_add(&argv, "%u", (unsigned)ocf_number(ocf, REDIS_PORT));
+    }
     if (tls)
         add_option(&argv, "--tls-replication", "yes");
     add_option(&argv, "--unixsocket", socket);
