@@ -87,9 +87,9 @@ static const char *state_of(const struct group *group)
     if (tree_is(group->tree, "source", "files"))
         return "unknown";
     if (!tree_get_flag(group->tree, "serving"))
-        return cluster_is_disabled(group->resource) ? "disabled"
-               : may_have_successor(group)          ? "unknown"
-                                                    : "DOWN";
+        return cluster_is_disabled(group->resource)           ? "disabled"
+               : group->unprobed || may_have_successor(group) ? "unknown"
+                                                              : "DOWN";
     return !cluster_is_managed(group->cluster, group->resource) ? "unmanaged"
            : lacks_address(group)                               ? "DOWN"
            : database_is_unconfirmed(group)                     ? "unknown"

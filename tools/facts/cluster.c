@@ -430,8 +430,7 @@ const char *cluster_role(const json_t *cluster, const json_t *resource,
                : "";
 }
 
-/* After a cleanup, a resource that runs is shown as stopped until it is probed again. */
-static bool is_probed(const json_t *resource, const char *node)
+bool cluster_is_probed(const json_t *resource, const char *node)
 {
     char path[1024];
 
@@ -458,7 +457,7 @@ bool cluster_is_stopped(const json_t *cluster, const json_t *resource,
         return cluster_is_true(cluster_property(cluster, "fencing-enabled"),
                                true);
     return lines_has_word("online standby", tree_get_text(known, "state")) &&
-           is_probed(resource, node);
+           cluster_is_probed(resource, node);
 }
 
 bool cluster_serves(const json_t *cluster, const json_t *resource,

@@ -524,6 +524,17 @@ static void take_successor(struct view *view)
                  successor, open ? "has taken" : "is taking", view->name);
 }
 
+/* Its report may be from before a reboot. */
+static bool is_unprobed_primary(const struct place *at)
+{
+    const struct group *group = at->view->group;
+
+    return !runs(at->member) && at->health.state == HEALTH_PRIMARY &&
+           record_is_primary(&at->view->record, at->node) &&
+           cluster_node_is_up(group->cluster, at->node) &&
+           !cluster_is_probed(group->resource, at->node);
+}
+
 /* After a reload or a cleanup, Pacemaker lists the primary as unpromoted until its next monitor.
  * It also does while it confirms a successor, which has a lease, but may not have reported yet. */
 static void take_forgotten_primary(struct view *view)
@@ -539,7 +550,14 @@ static void take_forgotten_primary(struct view *view)
             (at.health.term == record->term ? at.health.state == HEALTH_PRIMARY
                                             : record_is_leased(record)))
             tree_flag(member, "serves", true);
+        else if (is_unprobed_primary(&at))
+            view->group->unprobed = true;
     }
+    if (view->group->unprobed)
+        cluster_note(view->group->cluster,
+                     "Pacemaker does not know yet whether %s runs on %s, which "
+                     "has last reported as its primary.",
+                     view->name, record->primary);
 }
 
 const json_t *database_candidate(const struct group *group)

@@ -38,6 +38,7 @@ struct group {
     const char *name;
     bool replicated, owns_cluster;
     bool restarts;  /* see group_read_for_restart */
+    bool unprobed;  /* a primary reports, but Pacemaker has no history of it */
     bool no_daemon; /* on this node */
     bool
         indirect; /* neither replicas nor a database's record could be queried */
