@@ -430,7 +430,8 @@ const char *cluster_role(const json_t *cluster, const json_t *resource,
                : "";
 }
 
-bool cluster_is_probed(const json_t *resource, const char *node)
+/* Returns the exit code of cibadmin. */
+static int find_history(const json_t *resource, const char *node)
 {
     char path[1024];
 
@@ -439,8 +440,15 @@ bool cluster_is_probed(const json_t *resource, const char *node)
              "/lrm_rsc_op[@op-status='0']",
              node, tree_get_text(resource, "name"));
     return run_tool(
-               (const char *[]){"cibadmin", "--query", "--xpath", path, NULL},
-               RUN_ASK_MS, NULL) == 0;
+        (const char *[]){"cibadmin", "--query", "--xpath", path, NULL},
+        RUN_ASK_MS, NULL);
+}
+
+bool cluster_is_unprobed(const json_t *resource, const char *node)
+{
+    enum { NO_SUCH_OBJECT = 105 };
+
+    return find_history(resource, node) == NO_SUCH_OBJECT;
 }
 
 bool cluster_is_stopped(const json_t *cluster, const json_t *resource,
@@ -457,7 +465,7 @@ bool cluster_is_stopped(const json_t *cluster, const json_t *resource,
         return cluster_is_true(cluster_property(cluster, "fencing-enabled"),
                                true);
     return lines_has_word("online standby", tree_get_text(known, "state")) &&
-           cluster_is_probed(resource, node);
+           find_history(resource, node) == 0;
 }
 
 bool cluster_serves(const json_t *cluster, const json_t *resource,

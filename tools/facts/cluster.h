@@ -119,9 +119,9 @@ bool cluster_is_single(const json_t *resource);
 const char *cluster_role(const json_t *cluster, const json_t *resource,
                          const char *node);
 
-/* After a cleanup, and while a node joins a new DC, a resource that runs is shown as stopped. Then this is
- * false. Asks Pacemaker. */
-bool cluster_is_probed(const json_t *resource, const char *node);
+/* After a cleanup, and while a node joins a new DC, a resource that runs is shown as stopped. Asks
+ * Pacemaker; false if that does not answer. */
+bool cluster_is_unprobed(const json_t *resource, const char *node);
 
 /* Is Pacemaker certain that it does not run there? It has seen it stopped, or the
  * node is offline and fenced. Asks Pacemaker. */

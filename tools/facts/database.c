@@ -529,10 +529,11 @@ static bool is_unprobed_primary(const struct place *at)
 {
     const struct group *group = at->view->group;
 
-    return !runs(at->member) && at->health.state == HEALTH_PRIMARY &&
+    return tree_is(at->member, "role", "stopped") &&
+           at->health.state == HEALTH_PRIMARY &&
            record_is_primary(&at->view->record, at->node) &&
            cluster_node_is_up(group->cluster, at->node) &&
-           !cluster_is_probed(group->resource, at->node);
+           cluster_is_unprobed(group->resource, at->node);
 }
 
 /* After a reload or a cleanup, Pacemaker lists the primary as unpromoted until its next monitor.
@@ -550,7 +551,8 @@ static void take_forgotten_primary(struct view *view)
             (at.health.term == record->term ? at.health.state == HEALTH_PRIMARY
                                             : record_is_leased(record)))
             tree_flag(member, "serves", true);
-        else if (is_unprobed_primary(&at))
+        else if (*reports_text(view->reply, member_at, REPORTS_STALL) == '\0' &&
+                 is_unprobed_primary(&at))
             view->group->unprobed = true;
     }
     if (view->group->unprobed)
