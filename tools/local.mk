@@ -79,6 +79,8 @@ libadmin_a_SOURCES = \
 	tools/facts/cluster.c tools/facts/cluster.h \
 	tools/facts/corosync.c tools/facts/corosync.h \
 	tools/facts/database.c tools/facts/database.h \
+	tools/facts/database_primary.c tools/facts/database_primary.h \
+	tools/facts/database_view.c tools/facts/database_view.h \
 	tools/facts/defects.c tools/facts/defects.h \
 	tools/facts/diagnose.c tools/facts/diagnose.h \
 	tools/facts/failovers.c tools/facts/failovers.h \

@@ -10,9 +10,9 @@
 #include "lib/result.h"
 #include "lib/tally.h"
 #include "tools/facts/ask.h"
+#include "tools/facts/database_primary.h"
 #include "tools/facts/defects.h"
 #include "tools/facts/diagnose.h"
-#include "tools/facts/fast.h"
 #include "tools/facts/firewall.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/lost_slots.h"
@@ -27,25 +27,6 @@
 enum { COPIES_TO_ERROR = 2 };
 
 enum { NOTE_BYTES = 3 * HEALTH_WHY_BYTES };
-
-struct view {
-    struct group *group;
-    const char *name;
-    struct record record;
-    char unreadable[256]; /* why the group cannot be read; "": it can */
-    redisReply *reply;    /* reports.h */
-    bool promoted;        /* by Pacemaker, on any node */
-};
-
-/* One node on which Pacemaker runs the database. */
-struct place {
-    const struct view *view;
-    json_t *member;
-    const char *node;
-    const struct record_node *recorded; /* NULL: the record lacks it */
-    struct health health;
-    const char *details;
-};
 
 /* ---- reading ---- */
 
@@ -103,30 +84,6 @@ static bool is_closed(const struct record *record)
 {
     return !site_may_open(record) && !site_is_standby(record) &&
            record->site.role != SITE_CLOSING;
-}
-
-static bool runs(const json_t *member)
-{
-    return lines_has_word("promoted unpromoted started",
-                          tree_get_text(member, "role"));
-}
-
-static struct place place_of(const struct view *view, json_t *member, size_t at)
-{
-    struct place place = {
-        .view = view, .member = member, .node = tree_get_text(member, "node")};
-
-    place.recorded = record_get(&view->record, place.node);
-    place.details = reports_text(view->reply, at, REPORTS_DETAILS);
-    if (view->unreadable[0] == '\0')
-        health_parse(reports_text(view->reply, at, REPORTS_HEALTH),
-                     &place.health);
-    if (place.health.uncoded)
-        place.health.reason = wording_reason(place.health.why);
-    size_t len = strlen(place.health.why);
-    if (len > 0 && place.health.why[len - 1] == '.')
-        place.health.why[len - 1] = '\0';
-    return place;
 }
 
 /* ---- one node ---- */
@@ -503,64 +460,7 @@ struct database_standbys database_count_standbys(const struct group *group,
     return count;
 }
 
-/* ---- failover=fast ---- */
-
-/* The record, not Pacemaker, says which node serves. */
-static void take_successor(struct view *view)
-{
-    const char *successor = record_successor(&view->record);
-    bool open = !view->record.ending;
-
-    if (*successor == '\0')
-        return;
-    view->group->successor =
-        tree_find(view->group->tree, "members", "node", successor);
-    TREE_EACH (member, view->group->tree, "members")
-        tree_flag(member, "serves",
-                  open && runs(member) && tree_is(member, "node", successor));
-    cluster_note(view->group->cluster,
-                 "%s %s over the database %s. Pacemaker has not "
-                 "promoted it yet.",
-                 successor, open ? "has taken" : "is taking", view->name);
-}
-
-/* Its report may be from before a reboot. */
-static bool is_unprobed_primary(const struct place *at)
-{
-    const struct group *group = at->view->group;
-
-    return tree_is(at->member, "role", "stopped") &&
-           at->health.state == HEALTH_PRIMARY &&
-           record_is_primary(&at->view->record, at->node) &&
-           cluster_node_is_up(group->cluster, at->node) &&
-           cluster_is_unprobed(group->resource, at->node);
-}
-
-/* After a reload or a cleanup, Pacemaker lists the primary as unpromoted until its next monitor.
- * It also does while it confirms a successor, which has a lease, but may not have reported yet. */
-static void take_forgotten_primary(struct view *view)
-{
-    const struct record *record = &view->record;
-
-    if (view->promoted || record->ending)
-        return;
-    TREE_EACH (member, view->group->tree, "members") {
-        const struct place at = place_of(view, member, member_at);
-
-        if (runs(member) && record_is_primary(record, at.node) &&
-            (at.health.term == record->term ? at.health.state == HEALTH_PRIMARY
-                                            : record_is_leased(record)))
-            tree_flag(member, "serves", true);
-        else if (*reports_text(view->reply, member_at, REPORTS_STALL) == '\0' &&
-                 is_unprobed_primary(&at))
-            view->group->unprobed = true;
-    }
-    if (view->group->unprobed)
-        cluster_note(view->group->cluster,
-                     "Pacemaker does not know yet whether %s runs on %s, which "
-                     "has last reported as its primary.",
-                     view->name, record->primary);
-}
+/* ---- the result ---- */
 
 const json_t *database_candidate(const struct group *group)
 {
@@ -568,72 +468,6 @@ const json_t *database_candidate(const struct group *group)
                ? group->successor
                : tree_find(group->tree, "members", "role", "promoted");
 }
-
-static bool is_watched(const struct view *view)
-{
-    TREE_EACH (member, view->group->tree, "members") {
-        if (tree_get_flag(member, "sound") &&
-            !tree_get_flag(member, "serves") &&
-            !tree_get_flag(member, "nofailover") &&
-            strcmp(reports_text(view->reply, member_at, REPORTS_WATCHES),
-                   "0") != 0)
-            return true;
-    }
-    return false;
-}
-
-static bool lists_lease(const struct view *view, const json_t *report,
-                        const char *list)
-{
-    return lines_has_word(tree_get_text(report, list), view->name);
-}
-
-/* A primary that has no majority for its lease cannot store that either, so its replica is asked.
- * A survey waits for replicas that hang, and is not needed while this node sees renewals. */
-static void judge_lease(const struct place *primary, const char *run_dir)
-{
-    const struct view *view = primary->view;
-    const char *holder =
-        cluster_parameter(view->group->resource, "replica_group");
-
-    if (view->group->indirect || !record_is_leased(&view->record))
-        return;
-    json_t *reports = json_array();
-    if (ask_own_report(run_dir, holder, reports) == 0 &&
-        !lists_lease(view, json_array_get(reports, 0), "leases_backed"))
-        ask_reports(run_dir, holder, reports);
-    if (lists_lease(view,
-                    ask_find(reports, tree_get_number(primary->member, "id")),
-                    "leases_denied")) {
-        tree_flag(view->group->tree, "serving", false);
-        diagnose_set(primary->member, MEMBER_LEASE_LAPSED, holder);
-    }
-    json_decref(reports);
-}
-
-static void judge_fast(const struct view *view)
-{
-    const struct group *group = view->group;
-    const char *why = reports_fallback(view->reply);
-
-    if (!fast_is_set(group->resource) || group->indirect ||
-        !site_may_open(&view->record) || !tree_get_flag(group->tree, "serving"))
-        return;
-    if (!record_is_leased(&view->record))
-        tree_text(group->tree, "fast_warning",
-                  "It has no lease, so a failover waits for Pacemaker: %s.",
-                  *why != '\0' ? why : "it has not been granted yet");
-    else if (!is_watched(view))
-        tree_text(group->tree, "fast_warning",
-                  "No standby would take its lease, so a failover waits for "
-                  "Pacemaker: %s.",
-                  database_count_standbys(group, NULL).promotable == 0
-                      ? "none is known to be ready"
-                      : "none has found yet that Pacemaker would promote it");
-    tree_flag(group->tree, "fast", !tree_has(group->tree, "fast_warning"));
-}
-
-/* ---- the result ---- */
 
 size_t database_unreported(const json_t *tree)
 {
@@ -746,7 +580,7 @@ static void find_choices(const struct view *view)
             continue;
         if (node->contests)
             view->group->contesting = name;
-        if (runs(member) && record_is_final(&view->record, node) &&
+        if (view_runs(member) && record_is_final(&view->record, node) &&
             !node->empty && !node->diverged && node->copies == 0 &&
             has_more(node, best)) {
             best = node;
@@ -793,19 +627,18 @@ void database_amend(struct group *group, const char *run_dir)
                      "writes.",
                      group->name, view.unreadable);
     take_sites(&view);
-    take_successor(&view);
-    take_forgotten_primary(&view);
+    database_take_primary(&view);
     take_last_errors(&view);
     reports_take_defects(group, view.reply);
     TREE_EACH (member, group->tree, "members") {
-        struct place at = place_of(&view, member, member_at);
+        struct place at = view_place(&view, member, member_at);
 
         tree_flag(member, "sound", false);
         if (at.recorded != NULL && at.recorded->delay_s > 0) {
             mark_delayed(member, at.recorded->delay_s);
             tree_flag(member, "nosync", true);
         }
-        if (!runs(member))
+        if (!view_runs(member))
             continue;
         tree_string(member, "health", health_state_name(at.health.state));
         (tree_get_flag(member, "serves") ? judge_promoted : judge_standby)(&at);
@@ -824,10 +657,10 @@ void database_amend(struct group *group, const char *run_dir)
     if (primary.member != NULL && tree_get_flag(group->tree, "serving"))
         judge_strict(&primary);
     if (primary.member != NULL && tree_get_flag(group->tree, "serving"))
-        judge_lease(&primary, run_dir);
+        database_judge_lease(&primary, run_dir);
     if (primary.member != NULL && tree_get_flag(group->tree, "serving"))
         judge_redundancy(&primary);
-    judge_fast(&view);
+    database_judge_fast(&view);
     find_choices(&view);
     take_lags(group, run_dir);
     group->details = json_object();

@@ -29,8 +29,8 @@ const char *mysql_source_filter(const struct mysql_conn *conn);
 
 /* STOP SLAVE, followed by `threads`; as mysql_conn_exec. A semi-synchronous MariaDB replica then
  * connects to its source once more, to end its thread there. A silent source costs
- * rpl_semi_sync_slave_kill_conn_timeout, a second at least. Rarely, the IO thread also goes on
- * reading from a lost source for 20 s. So the kernel is told to abort first the attempt, and then
+ * rpl_semi_sync_slave_kill_conn_timeout, a second at least. The statement also waits for the IO
+ * thread, which may be reading from a lost source. So the kernel is told to abort first the attempt, and then
  * the connections. What is still unread there was not acknowledged. If it cannot, the server waits. */
 bool mysql_source_stop(const struct ocf *ocf, struct mysql_conn *conn,
                        const char *threads);

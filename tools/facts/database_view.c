@@ -1,0 +1,30 @@
+#include "tools/facts/database_view.h"
+
+#include <string.h>
+
+#include "tools/facts/lines.h"
+#include "tools/facts/wording.h"
+
+bool view_runs(const json_t *member)
+{
+    return lines_has_word("promoted unpromoted started",
+                          tree_get_text(member, "role"));
+}
+
+struct place view_place(const struct view *view, json_t *member, size_t at)
+{
+    struct place place = {
+        .view = view, .member = member, .node = tree_get_text(member, "node")};
+
+    place.recorded = record_get(&view->record, place.node);
+    place.details = reports_text(view->reply, at, REPORTS_DETAILS);
+    if (view->unreadable[0] == '\0')
+        health_parse(reports_text(view->reply, at, REPORTS_HEALTH),
+                     &place.health);
+    if (place.health.uncoded)
+        place.health.reason = wording_reason(place.health.why);
+    size_t len = strlen(place.health.why);
+    if (len > 0 && place.health.why[len - 1] == '.')
+        place.health.why[len - 1] = '\0';
+    return place;
+}
