@@ -47,6 +47,9 @@ static void tend_residents(const struct ocf *ocf, bool changed)
     process_end_hung(ocf);
     fast_tend(ocf, changed);
     program_look(ocf, &program);
+    /* Pacemaker skips the reload of a node that it demotes in the same transition. */
+    if (program.answered)
+        role_tell(ocf, ROLE_RELOADED);
     /* By hand, the agent may not know the node's name. */
     if (program.state != PROGRAM_STOPPED && action_is_pacemakers()) {
         pulse_tend(ocf);
@@ -61,7 +64,6 @@ static int reload_agent(struct ocf *ocf)
 {
     if (handback_intercepts(ocf))
         return handback_stand_by(ocf);
-    role_tell(ocf, ROLE_RELOADED);
     tend_residents(ocf, true);
     return OCF_SUCCESS;
 }
