@@ -48,7 +48,7 @@ static void tend_residents(const struct ocf *ocf, bool changed)
     fast_tend(ocf, changed);
     program_look(ocf, &program);
     /* Pacemaker skips the reload of a node that it demotes in the same transition. */
-    if (program.answered)
+    if (program.answered && action_is_pacemakers())
         role_tell(ocf, ROLE_RELOADED);
     /* By hand, the agent may not know the node's name. */
     if (program.state != PROGRAM_STOPPED && action_is_pacemakers()) {
