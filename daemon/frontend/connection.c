@@ -451,12 +451,15 @@ size_t connection_reply_size(const struct connections *all,
 
 /* ---- what comes back ---- */
 
-static void barrier_passed(struct said *said)
+static void barrier_ended(struct said *said, enum outcome outcome,
+                          const void *error, size_t len)
 {
     struct subscriber *subscriber = &said->own->subscriber;
 
     if (session_word(said->argv, said->argc, 0, "WATCH"))
         watch(said);
+    else if (outcome != OUTCOME_OK)
+        buf_bytes(&said->reply, error, len);
     else
         pubsub_subscribe(&said->all->pubsub, subscriber,
                          session_word(said->argv, said->argc, 0, "PSUBSCRIBE"),
@@ -482,10 +485,7 @@ void connection_reply(struct connections *all, uint64_t request,
     command_decode(&cursor, &words);
     said.argv = words.argv;
     said.argc = words.argc;
-    if (outcome == OUTCOME_OK)
-        barrier_passed(&said);
-    else
-        buf_bytes(&said.reply, bytes, len);
+    barrier_ended(&said, outcome, bytes, len);
     server_reply(all->server, said.number, said.reply.data, said.reply.len);
     buf_free(&said.reply);
     command_words_free(&words);
