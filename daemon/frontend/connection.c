@@ -108,15 +108,18 @@ static void free_waiting(struct waiting *waiting)
     free(waiting);
 }
 
-static void watch(struct said *said)
+/* An old view may lack a key that exists, and would miss its deletion. No key has UINT64_MAX. */
+static void watch(struct said *said, bool is_current)
 {
     bool room = true;
 
     for (size_t at = 1; at < said->argc; at++) {
         const struct core_arg *name = &said->argv[at];
-        room = room && multi_watch(&said->own->multi, name,
-                                   core_changed(said->all->core, name->data,
-                                                name->len));
+        const uint64_t changed =
+            is_current ? core_changed(said->all->core, name->data, name->len)
+                       : UINT64_MAX;
+
+        room = room && multi_watch(&said->own->multi, name, changed);
     }
     if (room)
         reply_status(&said->reply, "OK");
@@ -457,7 +460,7 @@ static void barrier_ended(struct said *said, enum outcome outcome,
     struct subscriber *subscriber = &said->own->subscriber;
 
     if (session_word(said->argv, said->argc, 0, "WATCH"))
-        watch(said);
+        watch(said, outcome == OUTCOME_OK);
     else if (outcome != OUTCOME_OK)
         buf_bytes(&said->reply, error, len);
     else

@@ -11,7 +11,7 @@
  *   A WATCH looks at its keys once all is applied here that had been acknowledged
  *   before it (CORE_BARRIER), and before anything behind it is handed on: what is
  *   read then is what was watched, or newer, and then EXEC does nothing.
- *   If the barrier fails, WATCH succeeds with the keys as this replica has them.
+ *   If the barrier fails, WATCH succeeds, and its keys count as changed.
  *
  * INVARIANTS
  *   A broken one does nothing: its EXEC is an error. What is queued and watched
