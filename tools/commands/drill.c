@@ -270,8 +270,7 @@ static int plan(struct drill *drill, json_t *cluster)
     text_plain("While a client on %s writes to %s, the drill %s %s. All "
                "connections to %s will end.",
                RESULT("client"), RESULT("address"),
-               IS(drill, "fence")
-                   ? "reboots, with all that runs there, the node"
+               IS(drill, "fence")   ? "reboots the whole node"
                : IS(drill, "crash") ? "kills the server on"
                                     : "moves the primary to",
                IS(drill, "switchover") ? SURVEY("target") : drill->from, name);
@@ -357,6 +356,12 @@ static bool survives_fault(struct drill *drill)
     else if (caused)
         command_error("%s before the database was ok again; see hotwarm status",
                       ended == 0 ? "interrupted" : "the time ran out");
+    if (!caused && move_is_interrupted())
+        command_error("the drill was interrupted, so it counts as failed");
+    if (caused && IS(drill, "crash"))
+        text_plain("Pacemaker counts the crash as a failure. When %s is ok, "
+                   "clear it: pcs resource cleanup %s",
+                   drill->order.name, drill->order.name);
     if (recovery->ok_ms > 0 && !recovery->moved)
         text_plain("No standby took over: %s was promoted again.", drill->from);
     return caused && recovery->ok_ms > 0;
@@ -389,8 +394,9 @@ static bool is_as_planned(struct drill *drill)
     json_decref(now);
     json_decref(planned);
     json_decref(cluster);
-    return safe && !move_is_interrupted() &&
-           (same || FAIL("the cluster has changed"));
+    if (move_is_interrupted())
+        return FAIL("interrupted; no fault was caused");
+    return safe && (same || FAIL("the cluster has changed"));
 }
 
 static int perform(struct drill *drill)
