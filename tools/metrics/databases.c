@@ -32,6 +32,22 @@ static bool is_denied(const struct group *holder, const char *node,
                lease);
 }
 
+/* After the loss of any node, Corosync delivers no reports for seconds, but a lease is still renewed. */
+static bool renews_lease(const struct group *holder,
+                         const struct record *record, const char *node,
+                         const char *lease)
+{
+    if (record->ending || strcmp(record->primary, node) != 0)
+        return false;
+    TREE_EACH (replica, holder->tree, "members") {
+        if (lines_has_word(
+                tree_get_text(group_report(holder, replica), "leases_backed"),
+                lease))
+            return true;
+    }
+    return false;
+}
+
 static void add_states(const struct search *search, const struct group *group,
                        const struct record *record, const redisReply *reply)
 {
@@ -39,10 +55,11 @@ static void add_states(const struct search *search, const struct group *group,
 
     TREE_EACH (member, group->tree, "members") {
         const char *node = tree_get_text(member, "node");
+        const bool lost =
+            is_lost(search->holder, node) &&
+            !renews_lease(search->holder, record, node, group->name);
 
-        health_parse(is_lost(search->holder, node)
-                         ? ""
-                         : reports_text(reply, member_at, REPORTS_HEALTH),
+        health_parse(lost ? "" : reports_text(reply, member_at, REPORTS_HEALTH),
                      &health);
         bool serves = health.state == HEALTH_PRIMARY &&
                       strcmp(record->primary, node) == 0;
