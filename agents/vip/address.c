@@ -166,6 +166,28 @@ static struct ifaddrmsg *begin_change(struct netlink *ask, uint16_t type,
     return body;
 }
 
+static int change_neighbour(uint16_t type, const struct address *address)
+{
+    static const uint8_t nobody[32]; /* enough for any hardware */
+    struct netlink ask;
+    struct ndmsg *body = netlink_begin(&ask, type, 0, sizeof *body);
+
+    body->ndm_family = (uint8_t)address->ip.family;
+    body->ndm_ifindex = address->iface;
+    body->ndm_state = NUD_STALE;
+    mnl_attr_put(ask.header, NDA_DST, ip_len(&address->ip), address->ip.bytes);
+    mnl_attr_put(ask.header, NDA_LLADDR, sizeof nobody, nobody);
+    return netlink_ask(&ask, NETLINK_ROUTE, NULL, NULL);
+}
+
+/* TCP does not repeat a packet that waits for a neighbour, and fails if that entry expires or is
+ * deleted. A resolved entry lets it go, and the repetition stays on this node. */
+static void release_local_clients(const struct address *address)
+{
+    if (change_neighbour(RTM_NEWNEIGH, address) == 0)
+        change_neighbour(RTM_DELNEIGH, address);
+}
+
 int address_add(const struct address *address)
 {
     struct ifa_cacheinfo life = {.ifa_prefered = address->preferred_s,
@@ -190,7 +212,11 @@ int address_add(const struct address *address)
                      address->broadcast.bytes);
     if (address->ip.family == AF_INET6)
         mnl_attr_put(ask.header, IFA_CACHEINFO, sizeof life, &life);
-    return netlink_ask(&ask, NETLINK_ROUTE, NULL, NULL);
+    const int code = netlink_ask(&ask, NETLINK_ROUTE, NULL, NULL);
+
+    if (code == 0)
+        release_local_clients(address);
+    return code;
 }
 
 int address_remove(const struct address *address)

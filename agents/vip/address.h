@@ -46,7 +46,8 @@ bool address_any(int iface);
  * The node's connections then have it as their source. */
 bool address_precedes_own(const struct address *address);
 
-/* 0; EEXIST when it is there, also with another prefix (IPv6); or errno. */
+/* 0; EEXIST when it is there, also with another prefix (IPv6); or errno. Clients on this node
+ * that are waiting for the address to answer then reach it here. */
 int address_add(const struct address *address);
 
 /* 0, also when it was not there; or errno. Others of the same network stay. */
