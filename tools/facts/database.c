@@ -580,7 +580,7 @@ static void find_choices(const struct view *view)
             continue;
         if (node->contests)
             view->group->contesting = name;
-        if (view_runs(member) && record_is_final(&view->record, node) &&
+        if (view_runs(view, member) && record_is_final(&view->record, node) &&
             !node->empty && !node->diverged && node->copies == 0 &&
             has_more(node, best)) {
             best = node;
@@ -638,7 +638,7 @@ void database_amend(struct group *group, const char *run_dir)
             mark_delayed(member, at.recorded->delay_s);
             tree_flag(member, "nosync", true);
         }
-        if (!view_runs(member))
+        if (!view_runs(&view, member))
             continue;
         tree_string(member, "health", health_state_name(at.health.state));
         (tree_get_flag(member, "serves") ? judge_promoted : judge_standby)(&at);

@@ -21,7 +21,7 @@ static void take_successor(struct view *view)
         tree_find(view->group->tree, "members", "node", successor);
     TREE_EACH (member, view->group->tree, "members")
         tree_flag(member, "serves",
-                  open && view_runs(member) &&
+                  open && view_runs(view, member) &&
                       tree_is(member, "node", successor));
     cluster_note(view->group->cluster,
                  "%s %s over the database %s. Pacemaker has not "
@@ -52,7 +52,7 @@ static void take_forgotten_primary(struct view *view)
     TREE_EACH (member, view->group->tree, "members") {
         const struct place at = view_place(view, member, member_at);
 
-        if (view_runs(member) && record_is_primary(record, at.node) &&
+        if (view_runs(view, member) && record_is_primary(record, at.node) &&
             (at.health.term == record->term ? at.health.state == HEALTH_PRIMARY
                                             : record_is_leased(record)))
             tree_flag(member, "serves", true);

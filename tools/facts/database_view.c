@@ -5,8 +5,14 @@
 #include "tools/facts/lines.h"
 #include "tools/facts/wording.h"
 
-bool view_runs(const json_t *member)
+bool view_runs(const struct view *view, const json_t *member)
 {
+    const struct record *record = &view->record;
+
+    if (tree_is(member, "role", "promoting"))
+        return tree_is(member, "node", record_successor(record)) ||
+               (record_is_leased(record) &&
+                tree_is(member, "node", record->primary));
     return lines_has_word("promoted unpromoted started",
                           tree_get_text(member, "role"));
 }

@@ -24,8 +24,9 @@ struct place {
     const char *details;
 };
 
-/* Whether Pacemaker lists the member's server as running, in any role. */
-bool view_runs(const json_t *member);
+/* Whether Pacemaker lists the member's server as running, in any role. A successor serves already
+ * while Pacemaker promotes it. */
+bool view_runs(const struct view *view, const json_t *member);
 
 /* `at`: the index of `member` among the group's. The result points into the view and its tree. */
 struct place view_place(const struct view *view, json_t *member, size_t at);
