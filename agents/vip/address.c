@@ -166,26 +166,40 @@ static struct ifaddrmsg *begin_change(struct netlink *ask, uint16_t type,
     return body;
 }
 
-static int change_neighbour(uint16_t type, const struct address *address)
+static void note_state(const struct nlmsghdr *message, void *state)
 {
+    const struct ndmsg *body = mnl_nlmsg_get_payload(message);
+
+    *(uint16_t *)state = body->ndm_state;
+}
+
+/* Returns the entry's state for RTM_GETNEIGH, and otherwise NUD_NONE. */
+static uint16_t ask_neighbour(uint16_t type, const struct address *address)
+{
+    uint16_t state = NUD_NONE;
     static const uint8_t nobody[32]; /* enough for any hardware */
     struct netlink ask;
     struct ndmsg *body = netlink_begin(&ask, type, 0, sizeof *body);
 
     body->ndm_family = (uint8_t)address->ip.family;
     body->ndm_ifindex = address->iface;
-    body->ndm_state = NUD_STALE;
     mnl_attr_put(ask.header, NDA_DST, ip_len(&address->ip), address->ip.bytes);
-    mnl_attr_put(ask.header, NDA_LLADDR, sizeof nobody, nobody);
-    return netlink_ask(&ask, NETLINK_ROUTE, NULL, NULL);
+    if (type == RTM_NEWNEIGH) {
+        body->ndm_state = NUD_STALE;
+        mnl_attr_put(ask.header, NDA_LLADDR, sizeof nobody, nobody);
+    }
+    netlink_ask(&ask, NETLINK_ROUTE, note_state, &state);
+    return state;
 }
 
 /* TCP does not repeat a packet that waits for a neighbour, and fails if that entry expires or is
  * deleted. A resolved entry lets it go, and the repetition stays on this node. */
 static void release_local_clients(const struct address *address)
 {
-    if (change_neighbour(RTM_NEWNEIGH, address) == 0)
-        change_neighbour(RTM_DELNEIGH, address);
+    if (ask_neighbour(RTM_GETNEIGH, address) != NUD_INCOMPLETE)
+        return;
+    ask_neighbour(RTM_NEWNEIGH, address);
+    ask_neighbour(RTM_DELNEIGH, address);
 }
 
 int address_add(const struct address *address)
