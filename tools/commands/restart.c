@@ -411,7 +411,8 @@ static int check_step(const struct restart *restart, const json_t *step)
     group_read_now(&group, restart->call, restart->name, true);
     if (tree_is(step, "action", "switchover")) {
         check_switchover(restart, &group, now, node);
-    } else if (cluster_serves(group.cluster, group.resource, node)) {
+    } else if (cluster_serves(group.cluster, group.resource, node) ||
+               tree_is(primary_of(&group), "node", node)) {
         code =
             report_failure(COMMAND_FAILED,
                            "Pacemaker has made %s the primary meanwhile", node);

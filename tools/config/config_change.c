@@ -49,11 +49,14 @@ int config_change_find_nodes(struct config_change *change)
     buf_reset(&change->nodes);
     group_read_resource(&group, (json_t *)order->cluster, order->call,
                         order->resource);
+    const json_t *primary =
+        group.primary != NULL ? group.primary : database_candidate(&group);
+
     for (int last = 0; last < 2; last++) {
         TREE_EACH (member, group.tree, "members") {
             const char *node = tree_get_text(member, "node");
 
-            if (tree_is(member, "role", "promoted") != last)
+            if ((member == primary) != last)
                 continue;
             if (last)
                 snprintf(change->primary, sizeof change->primary, "%s", node);
