@@ -660,7 +660,8 @@ void database_amend(struct group *group, const char *run_dir)
         database_judge_lease(&primary, run_dir);
     if (primary.member != NULL && tree_get_flag(group->tree, "serving"))
         judge_redundancy(&primary);
-    database_judge_fast(&view);
+    database_judge_fast(&view,
+                        database_count_standbys(group, NULL).promotable > 0);
     find_choices(&view);
     take_lags(group, run_dir);
     group->details = json_object();

@@ -4,7 +4,6 @@
 
 #include "agents/database/rules/site.h"
 #include "tools/facts/ask.h"
-#include "tools/facts/database.h"
 #include "tools/facts/diagnose.h"
 #include "tools/facts/fast.h"
 #include "tools/facts/lines.h"
@@ -116,7 +115,7 @@ void database_judge_lease(const struct place *primary, const char *run_dir)
     json_decref(reports);
 }
 
-void database_judge_fast(const struct view *view)
+void database_judge_fast(const struct view *view, bool has_ready_standby)
 {
     const struct group *group = view->group;
     const char *why = reports_fallback(view->reply);
@@ -132,7 +131,7 @@ void database_judge_fast(const struct view *view)
         tree_text(group->tree, "fast_warning",
                   "No standby would take its lease, so a failover waits for "
                   "Pacemaker: %s.",
-                  database_count_standbys(group, NULL).promotable == 0
+                  !has_ready_standby
                       ? "none is known to be ready"
                       : "none has found yet that Pacemaker would promote it");
     tree_flag(group->tree, "fast", !tree_has(group->tree, "fast_warning"));

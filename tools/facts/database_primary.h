@@ -12,6 +12,6 @@ void database_judge_lease(const struct place *primary, const char *run_dir);
 
 /* With failover=fast, sets `fast`, and `fast_warning` if a failover would wait for Pacemaker.
  * Call it after the members are judged. */
-void database_judge_fast(const struct view *view);
+void database_judge_fast(const struct view *view, bool has_ready_standby);
 
 #endif
