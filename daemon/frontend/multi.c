@@ -142,8 +142,10 @@ static bool has_room(const struct multi *multi, size_t bytes)
 bool multi_watch(struct multi *multi, const struct core_arg *name,
                  uint64_t changed)
 {
-    if (!has_room(multi, name->len + TRANSACTION_ITEM))
+    if (!has_room(multi, name->len + TRANSACTION_ITEM)) {
+        multi->broken = true;
         return false;
+    }
     transaction_watch(&multi->transaction, name->data, name->len, changed);
     return true;
 }

@@ -54,7 +54,7 @@ enum multi_next multi_take(struct multi *multi, const struct core_arg *argv,
 bool multi_takes(const struct core_arg *argv, size_t argc);
 
 /* WATCH's key, which has last changed at that sequence. False: no room, and
- * nothing is changed. */
+ * the next transaction is broken unless UNWATCH comes first. */
 bool multi_watch(struct multi *multi, const struct core_arg *name,
                  uint64_t changed);
 
