@@ -151,16 +151,12 @@ static void add_restart(json_t *result, const json_t *member)
               member, "pending_settings");
 }
 
-static const json_t *primary_of(const struct group *group)
-{
-    return group->primary != NULL ? group->primary : database_candidate(group);
-}
-
 static void add_standbys(const struct group *group, json_t *result,
                          bool unready)
 {
     TREE_EACH (member, group->tree, "members") {
-        if (member != primary_of(group) && tree_has(member, "health") &&
+        if (member != database_primary_or_candidate(group) &&
+            tree_has(member, "health") &&
             defects_has(member, DEFECTS_UNREADY) == unready)
             add_restart(result, member);
     }
@@ -186,7 +182,7 @@ static void make_plan(const struct group *group, const struct call *call,
     add_standbys(group, result, true);
     add_standbys(group, result, false);
     add_step(result, "switchover", to);
-    add_restart(result, primary_of(group));
+    add_restart(result, database_primary_or_candidate(group));
 }
 
 /* One of two voters hands its vote over before it stops. */
@@ -412,7 +408,7 @@ static int check_step(const struct restart *restart, const json_t *step)
     if (tree_is(step, "action", "switchover")) {
         check_switchover(restart, &group, now, node);
     } else if (cluster_serves(group.cluster, group.resource, node) ||
-               tree_is(primary_of(&group), "node", node)) {
+               tree_is(database_primary_or_candidate(&group), "node", node)) {
         code =
             report_failure(COMMAND_FAILED,
                            "Pacemaker has made %s the primary meanwhile", node);

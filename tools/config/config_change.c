@@ -49,8 +49,7 @@ int config_change_find_nodes(struct config_change *change)
     buf_reset(&change->nodes);
     group_read_resource(&group, (json_t *)order->cluster, order->call,
                         order->resource);
-    const json_t *primary =
-        group.primary != NULL ? group.primary : database_candidate(&group);
+    const json_t *primary = database_primary_or_candidate(&group);
 
     for (int last = 0; last < 2; last++) {
         TREE_EACH (member, group.tree, "members") {

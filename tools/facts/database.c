@@ -469,6 +469,11 @@ const json_t *database_candidate(const struct group *group)
                : tree_find(group->tree, "members", "role", "promoted");
 }
 
+const json_t *database_primary_or_candidate(const struct group *group)
+{
+    return group->primary != NULL ? group->primary : database_candidate(group);
+}
+
 size_t database_unreported(const json_t *tree)
 {
     size_t count = 0;

@@ -53,6 +53,7 @@ struct database_standbys database_count_standbys(const struct group *group,
 
 /* The member that has been chosen to take writes, by the record or by Pacemaker; or NULL. */
 const json_t *database_candidate(const struct group *group);
+const json_t *database_primary_or_candidate(const struct group *group);
 
 /* Whether it counts as serving, although no agent can confirm that. False for other resources. */
 bool database_is_unconfirmed(const struct group *group);
