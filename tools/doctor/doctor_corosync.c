@@ -1,3 +1,4 @@
+#include <stdio.h>
 
 #include "tools/doctor/doctor.h"
 #include "tools/facts/corosync.h"
@@ -9,6 +10,46 @@ enum {
     SAFE_TOKEN_MS = 1000, /* as in docs/start/install.md */
     SHORTEST_MS = 1100    /* to detection: a token of 500 ms */
 };
+
+enum { LINKS = 8, PONG_COUNT = 2 }; /* Corosync's limit, and its default */
+
+static uint64_t link_number(const json_t *corosync, const char *prefix,
+                            unsigned link, const char *name, uint64_t otherwise)
+{
+    char key[80];
+
+    snprintf(key, sizeof key, "%stotem.interface.%u.knet_%s", prefix, link,
+             name);
+    return corosync_number(corosync, key, otherwise);
+}
+
+/* A reload derives the links' timers from the token before it (Corosync's issue 813). Timers that grow
+ * take the links down for about that token, which a shorter one does not outlast. The small change
+ * from an added node is harmless. Returns false after a finding. */
+static bool check_link_timers(json_t *result, const json_t *corosync)
+{
+    uint64_t token_ms =
+        corosync_number(corosync, "runtime.config.totem.token", 0);
+
+    for (unsigned link = 0; link < LINKS; link++) {
+        char address[16];
+        uint64_t earlier_ms =
+            link_number(corosync, "runtime.config.", link, "ping_timeout", 0) *
+            link_number(corosync, "", link, "pong_count", PONG_COUNT);
+
+        /* A removed link keeps its runtime keys. */
+        snprintf(address, sizeof address, "ring%u_addr", link);
+        if (earlier_ms == 0 ||
+            (link > 0 && *corosync_of_node(corosync, 0, address) == '\0') ||
+            link_number(corosync, "", link, "ping_timeout", 0) != 0 ||
+            (2 * earlier_ms <= 3 * token_ms && 2 * token_ms <= 3 * earlier_ms))
+            continue;
+        findings_add(result, DOCTOR_LINK_TIMERS, NULL, RULES_NUMBER(token_ms),
+                     RULES_NUMBER(link), RULES_NUMBER(earlier_ms));
+        return false;
+    }
+    return true;
+}
 
 static void check_token(json_t *result, const json_t *cluster,
                         const json_t *corosync, uint64_t wanted_ms)
@@ -62,7 +103,8 @@ void doctor_corosync(json_t *result, const json_t *cluster, uint64_t wanted_ms)
 
     if (json_object_size(corosync) == 0)
         return;
-    check_token(result, cluster, corosync, wanted_ms);
+    if (check_link_timers(result, corosync))
+        check_token(result, cluster, corosync, wanted_ms);
     check_quorum(result, cluster, corosync);
     if (tree_is(corosync, "totem.crypto_cipher", "none") ||
         (!tree_has(corosync, "totem.crypto_cipher") &&

@@ -136,23 +136,46 @@ static void the_token_is_held_to_the_wanted_time(void **state)
     corosync_gives(SAFE, 4130, ""); /* (1000 + 650) * 2.2 + 500 */
     corosync_gives(SAFE, 4129,
                    "token-long: pcs cluster config update totem token=1000 "
-                   "token_coefficient=0;");
+                   "token_coefficient=0 && corosync-cfgtool -R;");
     corosync_gives(SAFE, 2000,
                    "token-long: pcs cluster config update totem token=680 "
-                   "token_coefficient=0;");
+                   "token_coefficient=0 && corosync-cfgtool -R;");
     corosync_gives(
         "totem {\ntoken: 1640\ntoken_coefficient: 0\nsecauth: on\n}\n", 4129,
         "");
     corosync_gives("totem {\nsecauth: on\n}\n", 5000,
                    "token-long: pcs cluster config update totem token=1000 "
-                   "token_coefficient=0;");
+                   "token_coefficient=0 && corosync-cfgtool -R;");
     corosync_gives(
         "totem {\ntoken: 200\ntoken_coefficient: 0\nsecauth: on\n}\n", 5000,
         "token-short: pcs cluster config update totem token=1000 "
-        "token_coefficient=0;");
+        "token_coefficient=0 && corosync-cfgtool -R;");
     corosync_gives("\xef\xbb\xbftotem{\r\n\t# token: 9000\r\n interface {\r\n "
                    "}\r\n\ttoken :1000 \r\nsecauth: on\r\n}\r\n",
                    4130, "");
+}
+
+#define RUNNING(token, link, timeout)                                          \
+    SAFE "runtime.config.totem {\ntoken: " #token "\ninterface." #link         \
+         ".knet_ping_timeout: " #timeout "\n}\n"
+
+static void old_link_timers_come_before_the_token(void **state)
+{
+    (void)state;
+    corosync_gives(RUNNING(9000, 0, 500), 5000,
+                   "link-timers: corosync-cfgtool -R;");
+    corosync_gives(RUNNING(1000, 0, 1825), 5000,
+                   "link-timers: corosync-cfgtool -R;");
+    corosync_gives(RUNNING(1000, 0, 500), 5000, "");
+    corosync_gives(RUNNING(4300, 0, 1825), 20000, "");
+    corosync_gives(RUNNING(1000, 1, 1825), 5000, "");
+    corosync_gives(
+        RUNNING(1000, 0, 250) "totem {\ninterface.0.knet_pong_count: 4\n}\n",
+        5000, "");
+    corosync_gives(
+        RUNNING(1000, 0,
+                900) "totem {\ninterface.0.knet_ping_timeout: 900\n}\n",
+        5000, "");
 }
 
 static void quorum_options_that_weaken_are_found(void **state)
@@ -471,6 +494,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_token_is_held_to_the_wanted_time),
+        cmocka_unit_test(old_link_timers_come_before_the_token),
         cmocka_unit_test(quorum_options_that_weaken_are_found),
         cmocka_unit_test(wrong_settings_of_a_group_are_found),
         cmocka_unit_test(recipes_that_were_not_followed_are_found),
