@@ -73,6 +73,8 @@ static void wait_for_barrier(struct said *said)
 
     if (refusal != NULL) {
         buf_bytes(&said->reply, refusal, strlen(refusal));
+        if (session_word(said->argv, said->argc, 0, "WATCH"))
+            multi_watch(&own->multi, &said->argv[1], UINT64_MAX);
         return;
     }
     struct waiting *waiting = mem_calloc(1, sizeof(*waiting));

@@ -12,6 +12,7 @@
  *   before it (CORE_BARRIER), and before anything behind it is handed on: what is
  *   read then is what was watched, or newer, and then EXEC does nothing.
  *   If the barrier fails, WATCH succeeds, and its keys count as changed.
+ *   If the core refuses it, WATCH fails, and EXEC does nothing all the same.
  *
  * INVARIANTS
  *   A broken one does nothing: its EXEC is an error. What is queued and watched
