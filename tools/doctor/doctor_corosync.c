@@ -24,13 +24,16 @@ static uint64_t link_number(const json_t *corosync, const char *prefix,
 }
 
 /* A reload derives the links' timers from the token before it (Corosync's issue 813). Timers that grow
- * take the links down for about that token, which a shorter one does not outlast. The small change
- * from an added node is harmless. Returns false after a finding. */
+ * take the links down for about that token, which a shorter one does not outlast. A small change
+ * is harmless. Returns false after a finding. */
 static bool check_link_timers(json_t *result, const json_t *corosync)
 {
     uint64_t token_ms =
         corosync_number(corosync, "runtime.config.totem.token", 0);
 
+    if (tree_has(corosync, "totem.transport") &&
+        !tree_is(corosync, "totem.transport", "knet"))
+        return true;
     for (unsigned link = 0; link < LINKS; link++) {
         char address[16];
         uint64_t earlier_ms =
@@ -40,7 +43,7 @@ static bool check_link_timers(json_t *result, const json_t *corosync)
         /* A removed link keeps its runtime keys. */
         snprintf(address, sizeof address, "ring%u_addr", link);
         if (earlier_ms == 0 ||
-            (link > 0 && *corosync_of_node(corosync, 0, address) == '\0') ||
+            *corosync_of_node(corosync, 0, address) == '\0' ||
             link_number(corosync, "", link, "ping_timeout", 0) != 0 ||
             (2 * earlier_ms <= 3 * token_ms && 2 * token_ms <= 3 * earlier_ms))
             continue;

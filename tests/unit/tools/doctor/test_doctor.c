@@ -89,7 +89,8 @@ static void corosync_gives(const char *conf, uint64_t wanted_ms,
     int fd = mkstemp(path);
 
     dprintf(fd,
-            "%snodelist {\nnode {\nnodeid: 1\n}\nnode {\nnodeid: 2\n}\nnode "
+            "%snodelist {\nnode {\nnodeid: 1\nring0_addr: a\n}\nnode "
+            "{\nnodeid: 2\n}\nnode "
             "{\nnodeid: 3\n}\n}\n",
             conf);
     close(fd);
@@ -168,6 +169,8 @@ static void old_link_timers_come_before_the_token(void **state)
                    "link-timers: corosync-cfgtool -R;");
     corosync_gives(RUNNING(1000, 0, 500), 5000, "");
     corosync_gives(RUNNING(4300, 0, 1825), 20000, "");
+    corosync_gives(RUNNING(1000, 0, 1825) "totem {\ntransport: udpu\n}\n", 5000,
+                   "");
     corosync_gives(RUNNING(1000, 1, 1825), 5000, "");
     corosync_gives(
         RUNNING(1000, 0, 250) "totem {\ninterface.0.knet_pong_count: 4\n}\n",
