@@ -386,8 +386,9 @@ static void take(struct said *said)
     }
     said->own = connection_of(said->peer);
     struct multi *multi = &said->own->multi;
-    multi->broken |= multi->open && said->peer->refused;
-    said->peer->refused = false;
+    multi->broken |=
+        multi->open ? said->peer->refused : said->peer->refused_watch;
+    said->peer->refused = said->peer->refused_watch = false;
     if (own != NULL && said->argc < own->least) {
         reply_wrong_arity(&said->reply, said->argv[0].data, said->argv[0].len);
         multi->broken |= multi->open;

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <strings.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -225,6 +226,8 @@ static void client_refuse(struct client *client, const char *error)
 {
     client_error(client, "", error);
     client->peer.refused = true;
+    client->peer.refused_watch |=
+        strcasecmp(resp_refused_name(client->resp), "WATCH") == 0;
 }
 
 /* True when it is done with; false when it has to wait. */

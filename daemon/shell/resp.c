@@ -38,6 +38,8 @@ struct resp {
     size_t wanted; /* words that it still lacks; 0: none, or it has not begun */
     bool begun;    /* a word's length is known: … */
     size_t length; /* … so much of it is missing, with the end of its line */
+    bool named;    /* its first word has been seen */
+    char name[8];  /* that word, if it fits */
     const char *refusal;
     const char *error;
     bool http;
@@ -204,6 +206,13 @@ static bool resp_read_word(struct resp *resp)
     if (!resp->begun && !resp_read_length(resp))
         return false;
     size_t left = resp->in.len - resp->at;
+
+    if (!resp->named && resp->length - LINE_END < sizeof resp->name) {
+        if (left < resp->length)
+            return false;
+        memcpy(resp->name, resp->in.data + resp->at, resp->length - LINE_END);
+    }
+    resp->named = true;
     if (resp->refusal != NULL) {
         size_t step = left < resp->length ? left : resp->length;
         resp->at += step;
@@ -326,7 +335,8 @@ enum resp_found resp_next(struct resp *resp, const struct core_arg **argv,
 void resp_done(struct resp *resp)
 {
     resp_free_line(resp);
-    resp->held = false;
+    resp->held = resp->named = false;
+    memset(resp->name, 0, sizeof resp->name);
     resp->refusal = NULL;
     resp->count = resp->gone = 0;
     resp->from = resp->at;
@@ -338,6 +348,11 @@ void resp_done(struct resp *resp)
     resp->from = resp->at = 0;
     if (resp->in.cap > RESP_KEEP)
         buf_free(&resp->in);
+}
+
+const char *resp_refused_name(const struct resp *resp)
+{
+    return resp->name;
 }
 
 bool resp_holds(const struct resp *resp)

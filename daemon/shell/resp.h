@@ -66,6 +66,9 @@ enum resp_found resp_next(struct resp *resp, const struct core_arg **argv,
                           size_t *argc, const char **error);
 void resp_done(struct resp *resp);
 
+/* After RESP_REFUSED: its first word, or "" if that has more than 7 bytes. */
+const char *resp_refused_name(const struct resp *resp);
+
 /* A command was found, and is not done with. */
 bool resp_holds(const struct resp *resp);
 

@@ -116,6 +116,7 @@ struct server_peer {
     size_t holds;              /* … and the bytes that it takes */
     bool refused; /* a command did not reach them, and its client was told so;
                      they take it back */
+    bool refused_watch; /* likewise, and it was a WATCH */
     bool resp3;   /* they set it: its replies are in RESP3 */
     bool leaves;  /* they set it: no more commands; closed when it has its
                      replies */
