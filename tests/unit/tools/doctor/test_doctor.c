@@ -157,8 +157,9 @@ static void the_token_is_held_to_the_wanted_time(void **state)
 }
 
 #define RUNNING(token, link, timeout)                                          \
-    SAFE "runtime.config.totem {\ntoken: " #token "\ninterface." #link         \
-         ".knet_ping_timeout: " #timeout "\n}\n"
+    SAFE "runtime.config.totem.token: " #token                                 \
+         "\nruntime.config.totem.interface." #link                             \
+         ".knet_ping_timeout: " #timeout "\n"
 
 static void old_link_timers_come_before_the_token(void **state)
 {
