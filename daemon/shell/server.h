@@ -117,10 +117,10 @@ struct server_peer {
     bool refused; /* a command did not reach them, and its client was told so;
                      they take it back */
     bool refused_watch; /* likewise, and it was a WATCH */
-    bool resp3;   /* they set it: its replies are in RESP3 */
-    bool leaves;  /* they set it: no more commands; closed when it has its
+    bool resp3;         /* they set it: its replies are in RESP3 */
+    bool leaves;        /* they set it: no more commands; closed when it has its
                      replies */
-    uint64_t id;  /* the server's: from 1 up, none twice */
+    uint64_t id;        /* the server's: from 1 up, none twice */
     struct persona *persona; /* daemon/frontend/clients_info.h's; NULL: none */
 };
 
