@@ -285,7 +285,8 @@ static bool drop_tables(struct mysql_conn *conn)
            mysql_conn_exec(
                conn, "SELECT GROUP_CONCAT('mysql.', table_name) AS names FROM "
                      "information_schema.tables WHERE table_schema='mysql' AND "
-                     "table_name REGEXP '^hotwarm_(events|id_[0-9a-f]+)$'") &&
+                     "table_name REGEXP "
+                     "'^hotwarm_(events|id_[0-9a-f]+|needs_copy_[0-9]+)$'") &&
            (*mysql_conn_text(conn, "names") == '\0' ||
             mysql_conn_exec(conn, "DROP TABLE IF EXISTS %s",
                             mysql_conn_text(conn, "names"))) &&
