@@ -217,12 +217,13 @@ static void log_state(struct hotwarmd *d, const struct core_status *status)
 }
 
 /* Only a new process may start hotwarm-lanes. One that keeps dying must not use up the
- * supervisor's restarts. */
+ * supervisor's restarts. Without Corosync, the helper may only be waiting, and no daemon could start. */
 static void replace_helper(struct hotwarmd *d)
 {
     const uint64_t now_ns = clock_monotonic_ns();
 
-    if (d->kept->layout == 0 || now_ns < d->kept->helper_due_ns)
+    if (d->kept->layout == 0 || now_ns < d->kept->helper_due_ns ||
+        !ring_corosync_works(&d->ring))
         return;
     if (d->ring.lanes.port != 0)
         laneio_ping(&d->ring.lanes.laneio);

@@ -348,6 +348,11 @@ void ring_send_aside(struct ring *ring, const void *bytes, size_t len)
         cpgio_send(ring->cpgio, bytes, len);
 }
 
+bool ring_corosync_works(struct ring *ring)
+{
+    return ring->cpgio != NULL && !cpgio_stands(ring->cpgio);
+}
+
 bool ring_node_left(const struct ring *ring, uint32_t node)
 {
     return ring->cpgio != NULL && cpgio_node_left(ring->cpgio, node);

@@ -80,6 +80,9 @@ bool ring_node_left(const struct ring *ring, uint32_t node);
  * does silence mean anything (CORE_TICK). */
 bool ring_drain(struct ring *ring);
 
+/* False without Corosync, or if it has stood still since the last call. For one periodic caller. */
+bool ring_corosync_works(struct ring *ring);
+
 /* How long a leader may be silent: as long as a node may be for Corosync. */
 uint64_t ring_patience_ns(const struct ring *ring);
 
