@@ -154,12 +154,19 @@ static void cpgio_retry_in(struct cpgio *cpgio, uint64_t ms)
                           cpgio, on_retry, &cpgio->retry) == 0;
 }
 
-/* A Corosync that stands still takes nothing and delivers nothing. From then on one
- * message a second goes out, in case it moves and the others never came back. */
+/* libqb announces each message on this socket, which is writable while at most a quarter is used. */
+static bool cpgio_is_read(const struct cpgio *cpgio)
+{
+    return poll(&(struct pollfd){.fd = cpgio->fd, .events = POLLOUT}, 1, 0) > 0;
+}
+
+/* A Corosync that stands still takes nothing and delivers nothing. Once it reads again, one
+ * message a second goes out, in case the others never come back. */
 static void cpgio_flush(struct cpgio *cpgio)
 {
     while (cpgio->first != NULL) {
-        if (cpgio->unheard.count >= CPGIO_UNHEARD && !cpgio->probe) {
+        if (cpgio->unheard.count >= CPGIO_UNHEARD &&
+            !(cpgio->probe && cpgio_is_read(cpgio))) {
             cpgio_retry_in(cpgio, CPGIO_PROBE_MS);
             return;
         }
