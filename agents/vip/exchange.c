@@ -2,6 +2,7 @@
 
 #include <corosync/cpg.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <string.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -138,6 +139,10 @@ uint64_t exchange_send(struct exchange *exchange, uint64_t now_ms)
     result = exchange->joined ? CS_OK : join(exchange);
     if (result == CS_OK && part.iov_len == 0)
         return UINT64_MAX;
+    /* libqb spins once a Corosync that stands still has let this socket fill up. */
+    if (result == CS_OK &&
+        poll(&(struct pollfd){exchange->fd, POLLOUT, 0}, 1, 0) <= 0)
+        result = CS_ERR_TRY_AGAIN;
     if (result == CS_OK)
         result = library.cpg_mcast_joined(exchange->handle, CPG_TYPE_AGREED,
                                           &part, 1);
