@@ -391,9 +391,9 @@ size_t lanes_count(const struct lanes *lanes, size_t *others)
     return ready;
 }
 
-bool lanes_have_lost_helper(const struct lanes *lanes)
+void lanes_announce(struct lanes *lanes)
 {
-    return lanes->port != 0 && lanes->laneio.fd == 0;
+    say_word(lanes, false);
 }
 
 bool lanes_drain(struct lanes *lanes)

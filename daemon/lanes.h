@@ -114,8 +114,8 @@ bool lanes_are_slow(const struct lanes *lanes, uint32_t node);
 /* How many members a message reaches by a lane, of how many others there are. */
 size_t lanes_count(const struct lanes *lanes, size_t *others);
 
-/* Whether hotwarm-lanes has worked, and has ended since. */
-bool lanes_have_lost_helper(const struct lanes *lanes);
+/* Says its port again, through `say`. Only when it has one. */
+void lanes_announce(struct lanes *lanes);
 
 /* Delivers what is waiting, up to a bound. True when nothing is left. */
 bool lanes_drain(struct lanes *lanes);

@@ -217,17 +217,13 @@ static void log_state(struct hotwarmd *d, const struct core_status *status)
 }
 
 /* Only a new process may start hotwarm-lanes. One that keeps dying must not use up the
- * supervisor's restarts. Without Corosync, the helper may only be waiting, and no daemon could start. */
+ * supervisor's restarts. */
 static void replace_helper(struct hotwarmd *d)
 {
     const uint64_t now_ns = clock_monotonic_ns();
 
-    if (d->kept->layout == 0 || now_ns < d->kept->helper_due_ns ||
-        !ring_corosync_works(&d->ring))
-        return;
-    if (d->ring.lanes.port != 0)
-        laneio_ping(&d->ring.lanes.laneio);
-    if (!lanes_have_lost_helper(&d->ring.lanes))
+    if (d->kept->layout == 0 || !ring_has_lost_helper(&d->ring) ||
+        now_ns < d->kept->helper_due_ns)
         return;
     d->kept->helper_due_ns = now_ns + MAIN_HELPER_MS * 1000000ull;
     end(d, 1);

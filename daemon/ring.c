@@ -60,6 +60,7 @@ static void on_cpg(void *context, struct core_member sender,
 {
     struct ring *ring = context;
 
+    ring->heard = true;
     if (!lanes_on_word(&ring->lanes, sender, bytes, len) &&
         !ring->aside(ring->aside_context, sender, bytes, len) &&
         !ring->lease(ring->lease_context, sender, bytes, len))
@@ -348,9 +349,21 @@ void ring_send_aside(struct ring *ring, const void *bytes, size_t len)
         cpgio_send(ring->cpgio, bytes, len);
 }
 
-bool ring_corosync_works(struct ring *ring)
+bool ring_has_lost_helper(struct ring *ring)
 {
-    return ring->cpgio != NULL && !cpgio_stands(ring->cpgio);
+    struct laneio *helper = &ring->lanes.laneio;
+    const bool heard = ring->heard,
+               silent = helper->fd == 0 || helper->unanswered > 0;
+
+    ring->heard = false;
+    if (ring->lanes.port == 0 || ring->cpgio == NULL)
+        return false;
+    /* A settled group sends nothing else that would show whether Corosync works. */
+    if (silent && cpgio_under_way(ring->cpgio) < RING_ASIDE)
+        lanes_announce(&ring->lanes);
+    if (heard || !silent)
+        laneio_ping(helper);
+    return heard && helper->fd == 0;
 }
 
 bool ring_node_left(const struct ring *ring, uint32_t node)

@@ -50,6 +50,7 @@ struct ring {
     struct lanes lanes;
     struct ring_held *held; /* own messages that come back later */
     struct clock_timer pace;
+    bool heard; /* a message has come through CPG since ring_has_lost_helper */
     uint64_t spare_ns; /* CPG last carried one for those who have no lane */
     bool standalone;
     struct quorumio *quorumio;
@@ -80,8 +81,9 @@ bool ring_node_left(const struct ring *ring, uint32_t node);
  * does silence mean anything (CORE_TICK). */
 bool ring_drain(struct ring *ring);
 
-/* False without Corosync, or if it has stood still since the last call. For one periodic caller. */
-bool ring_corosync_works(struct ring *ring);
+/* Called once a second: whether hotwarm-lanes has ended or hangs, while Corosync works. Without
+ * Corosync, the helper may only be waiting for it, and no new daemon could start. */
+bool ring_has_lost_helper(struct ring *ring);
 
 /* How long a leader may be silent: as long as a node may be for Corosync. */
 uint64_t ring_patience_ns(const struct ring *ring);

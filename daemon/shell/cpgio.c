@@ -45,7 +45,6 @@ struct cpgio {
     bool probe; /* one may go out though too many are unheard */
     bool joined;
     bool lost;
-    bool moved; /* something was delivered since cpgio_stands was asked */
     bool delivered;                     /* by the dispatch under way */
     struct cpgio_message *first, **end; /* waiting to be sent */
     size_t waiting;                     /* so many */
@@ -97,7 +96,7 @@ static void on_deliver(cpg_handle_t handle, const struct cpg_name *name,
     struct core_member sender = {.node = node, .pid = pid};
 
     (void)name;
-    cpgio->delivered = cpgio->moved = true;
+    cpgio->delivered = true;
     if (node == cpgio->self.node && pid == cpgio->self.pid)
         cpgio_hear(cpgio, bytes, len);
     cpgio->events.deliver(cpgio->events.context, sender, bytes, len);
@@ -229,14 +228,6 @@ void cpgio_send(struct cpgio *cpgio, const void *bytes, size_t len)
 size_t cpgio_under_way(const struct cpgio *cpgio)
 {
     return cpgio->unheard.count + cpgio->waiting;
-}
-
-bool cpgio_stands(struct cpgio *cpgio)
-{
-    bool stands = !cpgio->moved && cpgio_under_way(cpgio) > 0;
-
-    cpgio->moved = false;
-    return stands;
 }
 
 /* ---- receiving ---- */

@@ -53,9 +53,6 @@ void cpgio_send(struct cpgio *cpgio, const void *bytes, size_t len);
 /* How many messages have not come back from Corosync, or have not left. */
 size_t cpgio_under_way(const struct cpgio *cpgio);
 
-/* Whether some are under way, and no message has come since the last call. */
-bool cpgio_stands(struct cpgio *cpgio);
-
 /* At the last change of the members, did that whole node leave, not just a process? */
 bool cpgio_node_left(const struct cpgio *cpgio, uint32_t node);
 
