@@ -10,6 +10,7 @@
 #include "daemon/shell/joiner.h"
 #include "daemon/shell/loopback.h"
 #include "daemon/shell/quorumio.h"
+#include "daemon/shell/unheard.h"
 #include "lib/log.h"
 #include "lib/mem.h"
 
@@ -358,8 +359,9 @@ bool ring_has_lost_helper(struct ring *ring)
     ring->heard = false;
     if (ring->lanes.port == 0 || ring->cpgio == NULL)
         return false;
-    /* A settled group sends nothing else that would show whether Corosync works. */
-    if (silent && cpgio_under_way(ring->cpgio) < RING_ASIDE)
+    /* A settled group sends nothing else that would show whether Corosync works.
+     * Lost messages alone cannot exceed that limit. */
+    if (silent && cpgio_under_way(ring->cpgio) <= UNHEARD_MAX)
         lanes_announce(&ring->lanes);
     if (heard || !silent)
         laneio_ping(helper);
