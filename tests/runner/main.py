@@ -32,7 +32,7 @@ CACHE = Path(os.environ.get("HOTWARM_CACHE", "/var/cache/hotwarm")).absolute()
 KEPT = CACHE / f"check-{hashlib.sha256(bytes(TOP)).hexdigest()[:8]}"
 LOGS = KEPT / "logs"
 # Variables that change what a test does. A recorded result holds only with the same ones.
-SETTINGS = sorted(item for item in os.environ.items() if re.search("^HOTWARM_(?!ELAPSED|CACHE)|SEED|MUTANT|CASES|PARTS|TIDY", item[0]))
+SETTINGS = sorted(item for item in os.environ.items() if re.search("^HOTWARM_(?!ELAPSED|CACHE)|SEED|MUTANT|CASES|PARTS|TIDY|SHELL_DEEP", item[0]))
 TIERS_OF = {"": ["check"], "--ci": ["check", "ci"], "--all": ["check", "ci", "all"], "--machines": ["machines"]}
 
 

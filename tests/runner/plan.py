@@ -31,7 +31,8 @@ class Plan:
 
     def variables(self, test: Test) -> dict[str, str]:
         """The caller's environment has precedence."""
-        values = {} if self.thorough else dict(MODEL_SEEDS="300", SIM_SEEDS="600", TIDY_NODES="10000", MUTANT="ack_on_self_delivery")
+        values = {} if self.thorough else dict(MODEL_SEEDS="300", SIM_SEEDS="600", TIDY_NODES="10000", SHELL_DEEP="30",
+                                               MUTANT="ack_on_self_delivery")
         if test.variant == "sanitizers":
             values |= dict(MODEL_SEEDS="400" if self.thorough else "200", SIM_SEEDS=os.environ.get("QUICK_SIM_SEEDS", "600"))
         elif test.variant == "fenced":
