@@ -75,30 +75,32 @@ static int catch_up(struct copy *copy)
     struct redis_session *redis = copy->redis;
     const struct redis_info *info = &redis->info;
     struct redis_info *other = &copy->other;
-    bool done = copy->donor_isolated;
+    bool barred = false;
 
     if (!redis_conn_info(copy->remote, other))
         return donor_failed(copy, copy->remote->error);
     while (redis_conn_info(redis->conn, &redis->info)) {
         bool same = strcmp(info->replid.id, other->replid.id) == 0;
+        bool connected = info->link_up || info->syncing;
 
         if (info->link_up && !info->loading && same &&
             info->replid.offset >= other->replid.offset)
             return 0;
+        if (barred && !connected && !info->loading)
+            return donor_failed(copy, "the connection has ended");
+        /* Unless the donor is isolated, the local server must not reconnect: a primary
+         * disconnects non-members on purpose (sync.c). A wrong password prevents it. */
+        if (!barred && connected && !copy->donor_isolated)
+            barred = REDIS_COMMAND(redis->conn, "CONFIG", "SET", "masterauth",
+                                   "connects once");
         /* A donor may hold a connection on which it has not sent anything yet. */
         if (ocf_now_ms() >= copy->until_ms ||
             budget_is_spent(redis->database, BUDGET_WAIT))
-            return info->link_up || info->syncing || info->loading ||
-                           other->connected_replicas > 0
+            return connected || info->loading || other->connected_replicas > 0
                        ? EINPROGRESS
                        : donor_failed(
                              copy,
                              "the local server has not connected: see its log");
-        /* Unless the donor is isolated, the local server must not reconnect: a primary
-         * disconnects non-members on purpose (sync.c). A wrong password prevents it. */
-        if (!done && (info->syncing || info->link_up))
-            done = REDIS_COMMAND(redis->conn, "CONFIG", "SET", "masterauth",
-                                 "connects once");
         poll(NULL, 0, info->syncing ? LONG_PAUSE_MS : PAUSE_MS);
         /* The donor's replication ID may have changed since the last INFO. */
         if (!same && !info->loading && !redis_conn_info(copy->remote, other))
@@ -272,6 +274,14 @@ static bool may_donate(const struct record *record, const char *self,
            strcmp(other->name, self) != 0;
 }
 
+/* The copy continues after the action, for which a promotion may be waiting. */
+static uint64_t rebuild_until_ms(const struct database *database)
+{
+    const uint64_t least_ms = ocf_now_ms() + DONOR_TIMEOUT_MS;
+
+    return database->progress_ms > least_ms ? database->progress_ms : least_ms;
+}
+
 /* With `same`, tries the node that it is already copying from; else tries the others. */
 static int try_donors(struct redis_session *redis, const struct record *record,
                       const char *node, const char *source, bool same)
@@ -290,7 +300,7 @@ static int try_donors(struct redis_session *redis, const struct record *record,
                 same &&
             may_donate(record, database->self, node, other))
             rc = copy_from(redis, other->name, record_is_final(record, other),
-                           &donor->position, database->deadline_ms);
+                           &donor->position, rebuild_until_ms(database));
     }
     return rc;
 }
