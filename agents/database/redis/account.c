@@ -104,12 +104,13 @@ bool redis_account_log_in(struct redis_conn *conn,
 }
 
 bool redis_account_set_standby(struct redis_conn *remote, const char *node,
-                               struct redis_login *login)
+                               bool acknowledges, struct redis_login *login)
 {
-    static const char *const replication_rights[] = {"+psync", "+sync",
-                                                     "+replconf", "+ping"};
+    const char *const replication_rights[] = {
+        "+psync", "+sync", acknowledges ? "+replconf" : "-replconf", "+ping"};
 
-    snprintf(login->user, sizeof login->user, "hotwarm-standby-%.80s", node);
+    snprintf(login->user, sizeof login->user,
+             acknowledges ? REDIS_ACCOUNT_STANDBY : REDIS_ACCOUNT_COPY, node);
     return random_password(login->password) &&
            set_user(remote, login, replication_rights);
 }

@@ -3,12 +3,14 @@
  * WHAT
  *   hotwarm-agent          for the agent, so that the administrator's passwords can change
  *   hotwarm-standby-NODE   on a primary, for the server of NODE; it may only replicate
+ *   hotwarm-standby-NODE:copy   the same without REPLCONF. The server gets a full copy, but the primary
+ *                          refuses its acknowledgement and disconnects it: WAIT never counts it
  *
  *   The agent adds them to no file of the server. One that was started by hand therefore lacks
  *   them, and no standby can replace its data with that server's. CONFIG REWRITE and ACL SAVE
  *   do store them, so a standby's password is random and changes with every monitor.
  *
- *   The administrator's login is used if an account is missing or cannot be created.
+ *   The administrator's login is used if one of the first two is missing or cannot be created.
  *
  * INVARIANTS (tests/ocf/run-redis-safety)
  *   A password change neither fails a monitor nor stops replication.
@@ -18,6 +20,9 @@
 
 #include "agents/database/redis/conn.h"
 #include "agents/database/support/smallfile.h"
+
+#define REDIS_ACCOUNT_STANDBY "hotwarm-standby-%.79s"
+#define REDIS_ACCOUNT_COPY REDIS_ACCOUNT_STANDBY ":copy"
 
 struct redis_logins {
     struct redis_login agent; /* user "": not available */
@@ -37,6 +42,6 @@ bool redis_account_log_in(struct redis_conn *conn,
 /* Creates the account of `node` on the remote server, or changes its password. False: see
  * the connection's `error`. */
 bool redis_account_set_standby(struct redis_conn *remote, const char *node,
-                               struct redis_login *login);
+                               bool acknowledges, struct redis_login *login);
 
 #endif

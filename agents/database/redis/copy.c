@@ -8,6 +8,7 @@
 #include <strings.h>
 #include <syslog.h>
 
+#include "agents/database/param.h"
 #include "agents/database/redis/observe.h"
 #include "agents/database/redis/old_data.h"
 #include "agents/database/redis/replication.h"
@@ -28,6 +29,8 @@ struct copy {
     struct redis_info other;
     bool reported;       /* its position is final: it may become a donor */
     bool donor_isolated; /* else it is the primary or a standby */
+    bool
+        unacknowledged; /* it sends a snapshot, and no later write for certain */
     uint64_t until_ms;
 };
 
@@ -82,20 +85,23 @@ static int catch_up(struct copy *copy)
     while (redis_conn_info(redis->conn, &redis->info)) {
         bool same = strcmp(info->replid.id, other->replid.id) == 0;
         bool connected = info->link_up || info->syncing;
+        bool late = ocf_now_ms() >= copy->until_ms ||
+                    budget_is_spent(redis->database, BUDGET_WAIT);
 
-        if (info->link_up && !info->loading && same &&
-            info->replid.offset >= other->replid.offset)
+        if (same && !info->loading &&
+            (copy->unacknowledged ? !info->syncing
+                                  : info->link_up && info->replid.offset >=
+                                                         other->replid.offset))
             return 0;
         if (barred && !connected && !info->loading)
             return donor_failed(copy, "the connection has ended");
         /* Unless the donor is isolated, the local server must not reconnect: a primary
          * disconnects non-members on purpose (sync.c). A wrong password prevents it. */
-        if (!barred && connected && !copy->donor_isolated)
+        if (!barred && (connected || late) && !copy->donor_isolated)
             barred = REDIS_COMMAND(redis->conn, "CONFIG", "SET", "masterauth",
                                    "connects once");
         /* A donor may hold a connection on which it has not sent anything yet. */
-        if (ocf_now_ms() >= copy->until_ms ||
-            budget_is_spent(redis->database, BUDGET_WAIT))
+        if (late)
             return connected || info->loading || other->connected_replicas > 0
                        ? EINPROGRESS
                        : donor_failed(
@@ -118,7 +124,8 @@ static int transfer(struct copy *copy, const struct position *position)
         return rc;
     redis_position_expect(&redis->history, &redis->info, position);
     if (redis_observe_save(redis, REDIS_COPYING) != 0 ||
-        redis_replication_start(redis, copy->node, copy->remote) != 0)
+        redis_replication_start(redis, copy->node, copy->remote,
+                                !copy->unacknowledged) != 0)
         return 1;
     rc = catch_up(copy);
     /* Also get what it has sent meanwhile, such as a PING. */
@@ -159,16 +166,12 @@ static int abort_copy(struct redis_session *redis, const char *node)
     return 1;
 }
 
-/* Copies the data of `node`, which is known to have `position`, and isolates. Returns 1 if
+/* Copies the data of a node that is known to have `position`, and isolates. Returns 1 if
  * that node cannot provide them. */
-static int copy_from(struct redis_session *redis, const char *node,
-                     bool reported, const struct position *position,
-                     uint64_t until_ms)
+static int copy_from(struct copy copy, const struct position *position)
 {
-    struct copy copy = {.redis = redis,
-                        .node = node,
-                        .reported = reported,
-                        .until_ms = until_ms};
+    struct redis_session *redis = copy.redis;
+    const char *node = copy.node;
     char why[REDIS_WHY_BYTES] = "";
     int rc;
 
@@ -215,9 +218,12 @@ int redis_copy_fetch(void *context, const char *node,
     if (redis_position_gap_cause(&redis->history) != NULL)
         return ENODATA;
     rc = set_aside_if_diverged(redis, until);
-    return rc != 0 ? rc
-                   : copy_from(redis, node, true, until,
-                               redis->database->progress_ms);
+    const struct copy copy = {.redis = redis,
+                              .node = node,
+                              .reported = true,
+                              .until_ms = redis->database->progress_ms};
+
+    return rc != 0 ? rc : copy_from(copy, until);
 }
 
 /* --- full copies --- */
@@ -260,31 +266,34 @@ static int report_gap(const struct redis_session *redis)
     return 0;
 }
 
+/* The order in which donors are tried. */
+enum rank { RANK_CURRENT, RANK_USUAL, RANK_UNACKNOWLEDGED, RANK_NEVER };
+
 /* WAIT counts every replica of the primary, including one that no promotion will consult.
  * So while the primary relies on members, one of them is the donor instead: WAIT does not
- * count the replicas of a standby. */
-static bool may_donate(const struct record *record, const char *self,
-                       const char *node, const struct record_node *other)
+ * count the replicas of a standby. With sync_strict, it does so even if it has none. */
+static enum rank rank_of(const struct database *database,
+                         const struct record *record, const char *node,
+                         const struct record_node *other)
 {
+    const bool strict = ocf_number(database->ocf, DATABASE_STRICT) != 0;
+    const bool named = strcmp(other->name, node) == 0;
+
     if (strcmp(node, record->primary) != 0 ||
         record_is_final(record, record_get(record, node)) ||
-        (record->acks == 0 && !record->changing))
-        return strcmp(other->name, node) == 0;
+        (record->acks == 0 && !record->changing && !strict))
+        return named ? RANK_USUAL : RANK_NEVER;
+    if (named)
+        return strict ? RANK_UNACKNOWLEDGED : RANK_NEVER;
     return other->member && !other->final && other->term == record->term &&
-           strcmp(other->name, self) != 0;
+                   strcmp(other->name, database->self) != 0
+               ? RANK_USUAL
+               : RANK_NEVER;
 }
 
 /* The copy continues after the action, for which a promotion may be waiting. */
-static uint64_t rebuild_until_ms(const struct database *database)
-{
-    const uint64_t least_ms = ocf_now_ms() + DONOR_TIMEOUT_MS;
-
-    return database->progress_ms > least_ms ? database->progress_ms : least_ms;
-}
-
-/* With `same`, tries the node that it is already copying from; else tries the others. */
 static int try_donors(struct redis_session *redis, const struct record *record,
-                      const char *node, const char *source, bool same)
+                      const char *node, const char *source, enum rank wanted)
 {
     const struct database *database = redis->database;
     const struct record_node *donor = record_get(record, node);
@@ -295,12 +304,18 @@ static int try_donors(struct redis_session *redis, const struct record *record,
     for (size_t i = 0; i < record->count && rc == 1 && redis->conn != NULL;
          i++) {
         const struct record_node *other = &record->nodes[i];
+        const enum rank rank = rank_of(database, record, node, other);
+        const bool current =
+            rank != RANK_NEVER &&
+            strcasecmp(database_node(database, source), other->name) == 0;
+        const struct copy copy = {.redis = redis,
+                                  .node = other->name,
+                                  .reported = record_is_final(record, other),
+                                  .unacknowledged = rank == RANK_UNACKNOWLEDGED,
+                                  .until_ms = ocf_now_ms() + DONOR_TIMEOUT_MS};
 
-        if ((strcasecmp(database_node(database, source), other->name) == 0) ==
-                same &&
-            may_donate(record, database->self, node, other))
-            rc = copy_from(redis, other->name, record_is_final(record, other),
-                           &donor->position, rebuild_until_ms(database));
+        if ((current ? RANK_CURRENT : rank) == wanted)
+            rc = copy_from(copy, &donor->position);
     }
     return rc;
 }
@@ -328,9 +343,9 @@ int redis_copy_rebuild(void *context, const char *node,
     if (rc == 0) {
         copy_cause_report(redis->ocf, EVENT_COPY, NULL);
         memcpy(source, redis->info.master_host, sizeof source);
-        rc = try_donors(redis, record, node, source, true);
-        if (rc == 1)
-            rc = try_donors(redis, record, node, source, false);
+        rc = 1;
+        for (enum rank rank = 0; rc == 1 && rank < RANK_NEVER; rank++)
+            rc = try_donors(redis, record, node, source, rank);
         /* Either a donor is available soon, or the next decision picks another node. */
         rc = rc == 0 ? 0 : EINPROGRESS;
     }

@@ -37,7 +37,10 @@ static uint64_t renew_password(struct redis_session *redis, const char *node)
         redis->source_refusal[0] = '\0';
     if (remote != NULL &&
         strcmp(other->replid.id, redis->info.replid.id) == 0) {
-        if (redis_account_set_standby(remote, redis->database->self, &login))
+        /* A server that gets a copy must not reconnect (copy.c). */
+        if (redis->history.state != REDIS_COPYING &&
+            redis_account_set_standby(remote, redis->database->self, true,
+                                      &login))
             redis_replication_set_login(redis, &login);
         if (redis_conn_info(redis->conn, &own) &&
             other->replid.offset > own.replid.offset)
@@ -161,7 +164,7 @@ static int follow_checked(struct redis_session *redis, const char *node,
     history->copied = false;
     redis_position_expect(history, &redis->info, base);
     rc = redis_observe_save(redis, REDIS_STANDBY);
-    return rc != 0 ? rc : redis_replication_start(redis, node, remote);
+    return rc != 0 ? rc : redis_replication_start(redis, node, remote, true);
 }
 
 static int follow(void *context, const char *node)

@@ -123,14 +123,16 @@ bool redis_replication_set_login(struct redis_session *redis,
 }
 
 int redis_replication_start(struct redis_session *redis, const char *node,
-                            struct redis_conn *remote)
+                            struct redis_conn *remote, bool acknowledges)
 {
     struct redis_endpoint own;
     struct redis_login login = {.user = ""};
     bool done;
 
-    if (!redis_account_set_standby(remote, redis->database->self, &login)) {
-        if (remote->failure != REDIS_FAILED && remote->failure != REDIS_DENIED)
+    if (!redis_account_set_standby(remote, redis->database->self, acknowledges,
+                                   &login)) {
+        if (!acknowledges || (remote->failure != REDIS_FAILED &&
+                              remote->failure != REDIS_DENIED))
             return database_trouble(redis->database,
                                     "cannot follow %.60s: %.160s", node,
                                     remote->error);

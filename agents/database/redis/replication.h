@@ -24,9 +24,9 @@ struct redis_conn *redis_replication_connect(struct redis_session *redis,
                                              char why[REDIS_WHY_BYTES]);
 
 /* Makes the local server a replica of `node`, to which `remote` is connected. Returns errors
- * as session.h describes. */
+ * as session.h describes. `acknowledges` chooses its account (account.h). */
 int redis_replication_start(struct redis_session *redis, const char *node,
-                            struct redis_conn *remote);
+                            struct redis_conn *remote, bool acknowledges);
 
 /* The first turns stop-writes-on-bgsave-error off on an isolated server; false: it has not. The
  * second undoes that, also after another node's action was killed, but never an administrator's change. */

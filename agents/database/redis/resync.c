@@ -99,7 +99,7 @@ static bool find_client(struct inquiry *inquiry)
 
     if (list == NULL)
         return false;
-    snprintf(user, sizeof user, " user=hotwarm-standby-%.80s ",
+    snprintf(user, sizeof user, " user=" REDIS_ACCOUNT_STANDBY " ",
              inquiry->redis->database->self);
     for (const char *line; (line = strsep(&rest, "\n")) != NULL;) {
         /* One that the source has not yet found dead may still be listed. */

@@ -24,6 +24,14 @@ static bool is_from(const struct redis_session *redis, const char *line,
            strcasecmp(database_node(redis->database, address), node) == 0;
 }
 
+static bool may_acknowledge(const char *line, const char *node)
+{
+    char user[REDIS_USER_BYTES + 8];
+
+    snprintf(user, sizeof user, " user=" REDIS_ACCOUNT_COPY " ", node);
+    return strstr(line, user) == NULL;
+}
+
 /* WAIT must not count a node that no promotion will consult. Such a node is connected if
  * it copied from the primary while there were no members. */
 static void disconnect_non_members(struct redis_session *redis,
@@ -44,7 +52,7 @@ static void disconnect_non_members(struct redis_session *redis,
 
             if (!sync->list[i].counts &&
                 strcmp(node, redis->database->self) != 0 &&
-                is_from(redis, line, node) &&
+                is_from(redis, line, node) && may_acknowledge(line, node) &&
                 sscanf(line, "id=%23[0-9]", id) == 1)
                 REDIS_COMMAND(redis->conn, "CLIENT", "KILL", "ID", id);
         }
