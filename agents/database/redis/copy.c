@@ -104,9 +104,12 @@ static int catch_up(struct copy *copy)
         if (late)
             return connected || info->loading || other->connected_replicas > 0
                        ? EINPROGRESS
-                       : donor_failed(
-                             copy,
-                             "the local server has not connected: see its log");
+                       : donor_failed(copy,
+                                      copy->unacknowledged && other->save_failed
+                                          ? "it cannot save a dump: free some "
+                                            "space there"
+                                          : "the local server has not "
+                                            "connected: see its log");
         poll(NULL, 0, info->syncing ? LONG_PAUSE_MS : PAUSE_MS);
         /* The donor's replication ID may have changed since the last INFO. */
         if (!same && !info->loading && !redis_conn_info(copy->remote, other))
@@ -122,6 +125,10 @@ static int transfer(struct copy *copy, const struct position *position)
 
     if (rc != 0)
         return rc;
+    /* It could not continue that copy: without REPLCONF, it would not learn of a new replication ID. */
+    if (copy->unacknowledged && redis->history.copied && !redis->info.syncing &&
+        !redis->info.loading)
+        return 0;
     redis_position_expect(&redis->history, &redis->info, position);
     if (redis_observe_save(redis, REDIS_COPYING) != 0 ||
         redis_replication_start(redis, copy->node, copy->remote,
