@@ -18,6 +18,13 @@
     "'Binlog Dump%' AND command <> 'Daemon'"
 #define MYSQL_CLIENTS_KILLED "command='Killed'"
 #define MYSQL_CLIENTS_WAITING "state LIKE 'Waiting for semi-sync ACK%'"
+/* Such a statement locks the privileges until it has committed. Every query of a table waits for that,
+ * whatever its time-outs are. */
+#define MYSQL_CLIENTS_GRANTING                                                 \
+    "LOWER(LEFT(info, 4096)) RLIKE "                                           \
+    "'^([[:space:]]|/[*][^*]*[*]/|(#|--).*?\n)*(grant|revoke|"                 \
+    "(create([[:space:]]+or[[:space:]]+replace)?|drop|alter|rename|set)[[:"    \
+    "space:]]+(user|role|password|default))[^a-z_]'"
 /* The process list does not show a wait for a row lock, so this also reads InnoDB's tables.
  * MariaDB's workers often wait for each other, so on MariaDB a client must hold a lock for which
  * a transaction waits. InnoDB refreshes those tables only after 0.1 s without a reader. */

@@ -101,14 +101,16 @@ static bool is_copy_blocked(struct mysql_conn *conn)
                "for prepared transaction%%')") == 1;
 }
 
-void mysql_read_only_unblock_copy(const struct database *database,
-                                  struct mysql_conn *conn)
+void mysql_read_only_unblock(const struct database *database,
+                             struct mysql_conn *conn, bool grants)
 {
-    if (!is_copy_blocked(conn) || mysql_tail_must_wait(database, conn) != 0)
+    if (!(grants || is_copy_blocked(conn)) ||
+        mysql_tail_must_wait(database, conn) != 0)
         return;
     ocf_log(database->ocf, LOG_WARNING,
-            "commits wait for a standby (sync_strict), whose copy waits for "
-            "them: disconnecting the clients");
+            "commits wait for a standby (sync_strict), whose %s waits for "
+            "them: disconnecting the clients",
+            grants ? "account" : "copy");
     mysql_conn_close(kill_writers(
         database, conn,
         MYSQL_CLIENTS_ALL " AND command<>'clone' AND (user<>'" MYSQL_LOGIN_USER

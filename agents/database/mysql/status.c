@@ -186,14 +186,15 @@ void mysql_status_acks(struct mysql_session *session,
         status->waits_ms = DRIVER_PATIENCE_MS;
         return;
     }
-    if (!mysql_conn_exec(conn,
-                         "SHOW STATUS WHERE Variable_name IN "
-                         "('Rpl_semi_sync_%s_clients', "
-                         "'Rpl_semi_sync_%s_wait_sessions')",
-                         session->dialect->primary, session->dialect->primary))
+    /* With WHERE, MariaDB also counts the grants, which a GRANT locks while it waits for a standby. */
+    if (!mysql_conn_exec(conn, "SHOW STATUS LIKE 'Rpl_semi_sync_%s_clients'",
+                         session->dialect->primary))
         return;
     status->ackers = (unsigned)mysql_conn_number(conn, "Value");
-    if (mysql_conn_next(conn) && mysql_conn_number(conn, "Value") > 0)
+    if (mysql_conn_exec(conn,
+                        "SHOW STATUS LIKE 'Rpl_semi_sync_%s_wait_sessions'",
+                        session->dialect->primary) &&
+        mysql_conn_number(conn, "Value") > 0)
         status->waits_ms = mysql_conn_count(
             conn, "SELECT MAX(%s) FROM information_schema.processlist WHERE %s",
             session->dialect->waits_ms, MYSQL_CLIENTS_WAITING);

@@ -8,6 +8,7 @@
 #include "agents/database/mysql/account.h"
 #include "agents/database/mysql/adoption.h"
 #include "agents/database/mysql/backup.h"
+#include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/crash_marker.h"
 #include "agents/database/mysql/errant.h"
 #include "agents/database/mysql/events.h"
@@ -57,6 +58,22 @@ static void probe_acks(struct mysql_session *session,
         status->ackers = status->acks - 1;
 }
 
+/* Whether the privileges stay locked until the commits that wait for a standby are released. This action
+ * has to decide about those, because it could not finish. */
+static bool are_grants_held(struct mysql_session *session,
+                            struct driver_status *status)
+{
+    if (status->acks == 0 || status->waits_ms == 0 ||
+        mysql_clients_await(session->conn, MYSQL_CLIENTS_GRANTING,
+                            ocf_now_ms() +
+                                (status->waits_ms < DRIVER_PATIENCE_MS
+                                     ? DRIVER_PATIENCE_MS
+                                     : 0)))
+        return false;
+    mysql_status_acks(session, status);
+    return true;
+}
+
 static int tend_primary(struct mysql_session *session,
                         struct driver_status *status)
 {
@@ -71,14 +88,16 @@ static int tend_primary(struct mysql_session *session,
         disk_refuse(ocf, mysql_paths_datadir(ocf), mysql_user_id(ocf)))
         return 1;
     mysql_status_acks(session, status);
+    const bool held = are_grants_held(session, status);
+
     probe_acks(session, status);
     if (status->acks > 0 && status->ackers == 0 &&
         status->waits_ms >= DRIVER_PATIENCE_MS &&
         ocf_number(ocf, DATABASE_STRICT) != 0)
-        mysql_read_only_unblock_copy(session->database, conn);
+        mysql_read_only_unblock(session->database, conn, held);
     if (mysql_conn_is_mariadb(conn) && status->acks > 0)
         mysql_pulse_note_replicas(ocf, conn);
-    if (mysql_errant_is_promoted(ocf, conn)) {
+    if (!held && mysql_errant_is_promoted(ocf, conn)) {
         /* An earlier version may have promoted it. */
         mysql_tail_note(ocf, conn);
         mysql_events_update(session->database, conn);
