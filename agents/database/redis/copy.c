@@ -118,17 +118,38 @@ static int catch_up(struct copy *copy)
     return donor_failed(copy, redis->conn->error);
 }
 
+/* Forces a full resynchronization: with the old ID, the donor might send only the newest
+ * writes. */
+static int change_replid(struct redis_session *redis)
+{
+    struct redis_history *history = &redis->history;
+    char old_id[sizeof redis->info.replid.id];
+
+    memcpy(old_id, redis->info.replid.id, sizeof old_id);
+    if (!redis_replication_change_id(redis->conn) ||
+        !redis_conn_info(redis->conn, &redis->info) ||
+        memcmp(old_id, redis->info.replid.id, sizeof old_id) == 0)
+        return redis_session_fail(redis,
+                                  "cannot prepare the server for a copy");
+    memcpy(history->empty_id, redis->info.replid.id, sizeof history->empty_id);
+    history->copied = false;
+    /* It may have evicted keys while it had role:master. */
+    redis_position_reset_counters(history, &redis->info);
+    return redis_observe_save(redis, REDIS_COPYING);
+}
+
 static int transfer(struct copy *copy, const struct position *position)
 {
     struct redis_session *redis = copy->redis;
     int rc = prepare_donor(copy);
 
+    /* Without REPLCONF, it would continue an earlier copy and not learn of the new replication ID. */
+    if (rc == 0 && copy->unacknowledged && redis->history.copied &&
+        !redis->info.syncing &&
+        strcmp(redis->info.replid.id, copy->other.replid.id) != 0)
+        rc = change_replid(redis);
     if (rc != 0)
         return rc;
-    /* It could not continue that copy: without REPLCONF, it would not learn of a new replication ID. */
-    if (copy->unacknowledged && redis->history.copied && !redis->info.syncing &&
-        !redis->info.loading)
-        return 0;
     redis_position_expect(&redis->history, &redis->info, position);
     if (redis_observe_save(redis, REDIS_COPYING) != 0 ||
         redis_replication_start(redis, copy->node, copy->remote,
@@ -235,27 +256,6 @@ int redis_copy_fetch(void *context, const char *node,
 
 /* --- full copies --- */
 
-/* Forces a full resynchronization: with the old ID, the donor might send only the newest
- * writes. */
-static int change_replid(struct redis_session *redis)
-{
-    struct redis_history *history = &redis->history;
-    char old_id[sizeof redis->info.replid.id];
-
-    if (history->state == REDIS_COPYING || history->copied)
-        return 0;
-    memcpy(old_id, redis->info.replid.id, sizeof old_id);
-    if (!redis_replication_change_id(redis->conn) ||
-        !redis_conn_info(redis->conn, &redis->info) ||
-        memcmp(old_id, redis->info.replid.id, sizeof old_id) == 0)
-        return redis_session_fail(redis,
-                                  "cannot prepare the server for a copy");
-    memcpy(history->empty_id, redis->info.replid.id, sizeof history->empty_id);
-    /* It may have evicted keys while it had role:master. */
-    redis_position_reset_counters(history, &redis->info);
-    return redis_observe_save(redis, REDIS_COPYING);
-}
-
 /* The action that finds a gap reports it, and the next one begins the copy. */
 static int report_gap(const struct redis_session *redis)
 {
@@ -345,7 +345,8 @@ int redis_copy_rebuild(void *context, const char *node,
     donor = record != NULL ? record_get(record, node) : NULL;
     rc = donor != NULL ? set_aside_if_diverged(redis, &donor->position)
                        : EINPROGRESS;
-    if (rc == 0)
+    if (rc == 0 && redis->history.state != REDIS_COPYING &&
+        !redis->history.copied)
         rc = change_replid(redis);
     if (rc == 0) {
         copy_cause_report(redis->ocf, EVENT_COPY, NULL);
