@@ -113,3 +113,15 @@ bool mysql_clients_end(struct mysql_conn *conn, const char *which,
         mysql_conn_set_error(conn, "killed connections did not end in time");
     return count == 0;
 }
+
+bool mysql_clients_hold_grants(struct mysql_conn *conn, uint64_t patience_ms)
+{
+    static const char granting[] =
+        "LOWER(LEFT(info, 4096)) RLIKE '(?s-x)^([[:space:]]|/[*]m?![0-9]*|"
+        "(?>/[*].*?[*]/|(#|--).*?\n|set statement.*? for))*(grant|revoke|"
+        "(create([[:space:]]+or[[:space:]]+replace)?|drop|alter|rename|set)"
+        "[[:space:]]+(user|role|password|default))[^a-z_]'";
+
+    return mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) > 0 &&
+           !mysql_clients_await(conn, granting, ocf_now_ms() + patience_ms);
+}

@@ -18,13 +18,6 @@
     "'Binlog Dump%' AND command <> 'Daemon'"
 #define MYSQL_CLIENTS_KILLED "command='Killed'"
 #define MYSQL_CLIENTS_WAITING "state LIKE 'Waiting for semi-sync ACK%'"
-/* Such a statement locks the privileges until it has committed. Every query of a table waits for that,
- * whatever its time-outs are. */
-#define MYSQL_CLIENTS_GRANTING                                                 \
-    "LOWER(LEFT(info, 4096)) RLIKE "                                           \
-    "'^([[:space:]]|/[*][^*]*[*]/|(#|--).*?\n)*(grant|revoke|"                 \
-    "(create([[:space:]]+or[[:space:]]+replace)?|drop|alter|rename|set)[[:"    \
-    "space:]]+(user|role|password|default))[^a-z_]'"
 /* The process list does not show a wait for a row lock, so this also reads InnoDB's tables.
  * MariaDB's workers often wait for each other, so on MariaDB a client must hold a lock for which
  * a transaction waits. InnoDB refreshes those tables only after 0.1 s without a reader. */
@@ -54,5 +47,9 @@ bool mysql_clients_await(struct mysql_conn *conn, const char *which,
 
 /* The same for the rollbacks of clients' transactions, which MySQL's process list does not show. */
 bool mysql_clients_await_rollbacks(struct mysql_conn *conn, uint64_t until_ms);
+
+/* Whether commits wait for a standby, and a statement like GRANT still runs after `patience_ms`. It locks the
+ * privileges until it has committed. Every query of a table waits for that, whatever its time-outs are. */
+bool mysql_clients_hold_grants(struct mysql_conn *conn, uint64_t patience_ms);
 
 #endif

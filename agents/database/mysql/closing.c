@@ -160,7 +160,8 @@ static int set_read_only(struct mysql_session *session)
         if (mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) > 0 &&
             mysql_tail_must_wait(database, conn) == ESTALE)
             return ESTALE;
-        mysql_events_update(database, conn);
+        if (!mysql_clients_hold_grants(conn, 0))
+            mysql_events_update(database, conn);
     }
     /* The resident process demotes only a primary that is being replaced, whose standbys have left. */
     return mysql_read_only_close(

@@ -586,6 +586,10 @@ static int set_sync(void *context, const struct driver_sync *members)
     /* Commits that need no standby do not depend on the tables of accounts. */
     if (!semi && !mysql_sync_set_acks(session->conn, 0))
         return mysql_session_fail(session, what);
+    if (semi && !read_only &&
+        mysql_clients_hold_grants(session->conn, DRIVER_DOUBT_MS))
+        return database_trouble(database,
+                                "a change of an account waits for a standby");
     rc = mysql_lockout_admit(database, session->conn, members);
     if (rc == EBUSY)
         return rc;

@@ -63,13 +63,14 @@ static void probe_acks(struct mysql_session *session,
 static bool are_grants_held(struct mysql_session *session,
                             struct driver_status *status)
 {
+    const uint64_t left_ms = status->waits_ms < DRIVER_PATIENCE_MS
+                                 ? DRIVER_PATIENCE_MS - status->waits_ms + 1
+                                 : 0;
+
     if (status->acks == 0 || status->waits_ms == 0 ||
-        mysql_clients_await(session->conn, MYSQL_CLIENTS_GRANTING,
-                            ocf_now_ms() +
-                                (status->waits_ms < DRIVER_PATIENCE_MS
-                                     ? DRIVER_PATIENCE_MS
-                                     : 0)))
+        !mysql_clients_hold_grants(session->conn, left_ms))
         return false;
+    status->waits_ms = 0;
     mysql_status_acks(session, status);
     return true;
 }
