@@ -117,11 +117,18 @@ bool mysql_clients_end(struct mysql_conn *conn, const char *which,
 bool mysql_clients_hold_grants(struct mysql_conn *conn, uint64_t patience_ms)
 {
     static const char granting[] =
+        "IFNULL(state, '') NOT LIKE 'Waiting for%lock' AND "
         "LOWER(LEFT(info, 4096)) RLIKE '(?s-x)^([[:space:]]|/[*]m?![0-9]*|"
         "(?>/[*].*?[*]/|(#|--).*?\n|set statement.*? for))*(grant|revoke|"
         "(create([[:space:]]+or[[:space:]]+replace)?|drop|alter|rename|set)"
         "[[:space:]]+(user|role|password|default))[^a-z_]'";
 
-    return mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) > 0 &&
-           !mysql_clients_await(conn, granting, ocf_now_ms() + patience_ms);
+    return mysql_conn_is_mariadb(conn) &&
+           mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) > 0 &&
+           !mysql_clients_await(conn, granting, ocf_now_ms() + patience_ms) &&
+           mysql_conn_count(
+               conn,
+               "SELECT COUNT(*) FROM information_schema.processlist WHERE %s "
+               "AND time_ms>=%" PRIu64,
+               MYSQL_CLIENTS_WAITING, patience_ms) > 0;
 }

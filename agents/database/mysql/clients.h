@@ -48,8 +48,9 @@ bool mysql_clients_await(struct mysql_conn *conn, const char *which,
 /* The same for the rollbacks of clients' transactions, which MySQL's process list does not show. */
 bool mysql_clients_await_rollbacks(struct mysql_conn *conn, uint64_t until_ms);
 
-/* Whether commits wait for a standby, and a statement like GRANT still runs after `patience_ms`. It locks the
- * privileges until it has committed. Every query of a table waits for that, whatever its time-outs are. */
+/* Whether a commit waits for a standby, and a statement like GRANT runs, throughout `patience_ms`. It locks the
+ * privileges until it has committed. Every query of a table waits for that, whatever its time-outs are.
+ * False for MySQL, which admits no login then. */
 bool mysql_clients_hold_grants(struct mysql_conn *conn, uint64_t patience_ms);
 
 #endif
