@@ -40,6 +40,7 @@ libadmin_a_SOURCES = \
 	tools/commands/nodes.c \
 	tools/commands/ready.c tools/commands/ready.h \
 	tools/commands/restore.c \
+	tools/setup/former_nodes.c tools/setup/former_nodes.h \
 	tools/setup/setup.c \
 	tools/setup/setup_cib.c tools/setup/setup_cib.h \
 	tools/setup/setup_fast.c tools/setup/setup_fast.h \
@@ -134,10 +135,10 @@ libadmin_a_SOURCES = \
 	tools/output/text.c tools/output/text.h \
 	tools/output/tree.c tools/output/tree.h \
 	tools/rules.c tools/rules.def tools/rules.h
-libadmin_a_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS) $(alert_cppflags) \
+libadmin_a_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS) $(CIB_CFLAGS) $(alert_cppflags) \
 	-DHOTWARM_DAEMON='"$(sbindir)/hotwarmd"'
 tool_libs = libadmin.a librecord.a libpaths.a $(ocf_libs) $(places_libs) $(tcp_libs) $(event_libs) \
-	libarchive.a $(pure_libs) libusage.a $(JANSSON_LIBS) $(XML_LIBS) $(CRYPTO_LIBS) -lm
+	libarchive.a $(pure_libs) libusage.a $(JANSSON_LIBS) $(XML_LIBS) $(CRYPTO_LIBS) $(DLOPEN_LIBS) -lm
 
 # hotwarm metrics, and the page that it serves.
 tool_libs += $(MICROHTTPD_LIBS) $(SECCOMP_LIBS)

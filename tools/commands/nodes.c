@@ -14,6 +14,7 @@
 #include "tools/output/findings.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
+#include "tools/setup/former_nodes.h"
 #include "tools/setup/setup_cib.h"
 
 enum { OPTION_CHECK, OPTION_WITNESS, OPTION_TIMEOUT, OPTIONS };
@@ -253,6 +254,8 @@ static int apply(const struct plan *plan)
                    ? setup_cib_apply(plan->cib, plan->steps)
                    : COMMAND_GOOD;
 
+    if (code == COMMAND_GOOD)
+        code = former_nodes_forget(plan->cluster);
     TREE_EACH (resource, plan->cluster, "resources") {
         if (code == COMMAND_GOOD && is_group(resource))
             code = ready_await(plan->call, tree_get_text(resource, "name"),
@@ -263,10 +266,6 @@ static int apply(const struct plan *plan)
                 code == COMMAND_GOOD ? "done" : "failed");
     if (code != COMMAND_GOOD)
         return code;
-    TREE_EACH (name, plan->cluster, "removed")
-        run_tool((const char *[]){"crm_node", "--force", "--remove",
-                                  json_string_value(name), NULL},
-                 RUN_ASK_MS, NULL);
     run_tool((const char *[]){"cibadmin", "--delete-all", "--force", "--xpath",
                               marks, NULL},
              RUN_ASK_MS, NULL);

@@ -92,6 +92,8 @@ static void check_quorum(json_t *result, const json_t *cluster,
     if (!two_node && tree_size(cluster, "nodes") == 2 &&
         !tree_has(corosync, "quorum.device.model"))
         findings_add(result, DOCTOR_TWO_NODE, NULL);
+    TREE_EACH (name, cluster, "removed")
+        findings_add(result, DOCTOR_FORMER_NODE, NULL, json_string_value(name));
     TREE_EACH (node, cluster, "nodes") {
         if (tree_get_flag(node, "lacks_device"))
             findings_add(result, DOCTOR_QUORUM_DEVICE, NULL,
