@@ -20,6 +20,7 @@
 #include "build-config.h"
 #include "lib/ocf.h"
 #include "tools/facts/cluster.h"
+#include "tools/facts/corosync.h"
 #include "tools/facts/run.h"
 #include "tools/output/report.h"
 
@@ -58,21 +59,22 @@ static bool purge(const char *name)
     return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0;
 }
 
-/* The names of the controller's nodes that are no members, as keys. NULL: it does not answer. */
+/* The controller's nodes that are no members: the ID for each name. NULL: it does not answer. */
 static json_t *read_absent(void)
 {
-    char *text, *rest, name[256], state[16];
+    char *text, *rest, id[16], name[256], state[16];
     json_t *names = run_tool((const char *[]){"crm_node", "--list", NULL},
                              RUN_ASK_MS, &text) == 0
                         ? json_object()
                         : NULL;
 
     for (rest = text; names != NULL && rest != NULL;) {
-        const int count = sscanf(strsep(&rest, "\n"),
-                                 "%*[0-9]%*1[ ]%255[^ ] %15s", name, state);
+        const int count =
+            sscanf(strsep(&rest, "\n"), "%15[0-9]%*1[ ]%255[^ ] %15s", id, name,
+                   state);
 
-        if (count == 1 || (count == 2 && strcmp(state, "member") != 0))
-            json_object_set_new(names, name, json_true());
+        if (count == 2 || (count == 3 && strcmp(state, "member") != 0))
+            json_object_set_new(names, name, json_integer(atoll(id)));
     }
     free(text);
     return names;
@@ -103,11 +105,17 @@ int former_nodes_forget(const json_t *cluster)
     TREE_EACH (node, cluster, "nodes")
         json_object_del(names, tree_get_text(node, "name"));
     TREE_EACH (name, cluster, "removed")
-        json_object_set_new(names, json_string_value(name), json_true());
+        json_object_set_new(names, json_string_value(name), json_integer(0));
     for (void *at = json_object_iter(names); at != NULL && code == COMMAND_GOOD;
          at = json_object_iter_next(names, at)) {
         const char *name = json_object_iter_key(at);
+        const uint64_t id =
+            (uint64_t)json_integer_value(json_object_iter_value(at));
 
+        /* It has joined since `cluster` was read, and may need fencing. */
+        if (id != 0 &&
+            *corosync_address(json_object_get(cluster, "corosync"), id) != '\0')
+            continue;
         if (!purge(name) || !await_purge(name) ||
             run_tool(
                 (const char *[]){"crm_node", "--force", "--remove", name, NULL},
