@@ -29,8 +29,7 @@ struct copy {
     struct redis_info other;
     bool reported;       /* its position is final: it may become a donor */
     bool donor_isolated; /* else it is the primary or a standby */
-    bool
-        unacknowledged; /* it sends a snapshot, and no later write for certain */
+    bool unacknowledged; /* it refuses acknowledgements (account.h) */
     uint64_t until_ms;
 };
 
@@ -278,7 +277,7 @@ enum rank { RANK_CURRENT, RANK_USUAL, RANK_UNACKNOWLEDGED, RANK_NEVER };
 
 /* WAIT counts every replica of the primary, including one that no promotion will consult.
  * So while the primary relies on members, one of them is the donor instead: WAIT does not
- * count the replicas of a standby. With sync_strict, it does so even if it has none. */
+ * count the replicas of a standby. With sync_strict there may be no member, so the primary comes last. */
 static enum rank rank_of(const struct database *database,
                          const struct record *record, const char *node,
                          const struct record_node *other)
