@@ -41,6 +41,10 @@ void diagnose_of_node(const json_t *cluster, const char *node, json_t *to)
         diagnose_set(to, MEMBER_NODE_UNCLEAN, node);
     } else if (strcmp(state, "offline") == 0) {
         diagnose_set(to, MEMBER_NODE_OFFLINE, node);
+    } else if (tree_get_flag(tree_find(cluster, "nodes", "name", node),
+                             "pending")) {
+        /* Pacemaker also reports it as in standby. */
+        diagnose_set(to, MEMBER_NODE_JOINING);
     } else if (strcmp(state, "standby") == 0) {
         diagnose_set(to, MEMBER_NODE_STANDBY, node);
     }
