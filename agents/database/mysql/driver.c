@@ -14,6 +14,7 @@
 #include "agents/database/mysql/copy.h"
 #include "agents/database/mysql/crash_marker.h"
 #include "agents/database/mysql/describe.h"
+#include "agents/database/mysql/displaced.h"
 #include "agents/database/mysql/errant.h"
 #include "agents/database/mysql/former_replica.h"
 #include "agents/database/mysql/harmless.h"
@@ -131,6 +132,17 @@ static void log_unapplied(const struct mysql_session *session)
             *applier != '\0' ? applier : own);
 }
 
+/* Replay may have left a gap until it stopped. */
+static int stop_and_examine(struct mysql_session *session)
+{
+    if (!mysql_source_stop(session->ocf, session->conn, "") ||
+        !mysql_dialect_state(session->conn))
+        return mysql_session_fail(session, "cannot stop replication");
+    const int rc = mysql_displaced_note(session);
+
+    return rc == EBUSY ? EINPROGRESS : rc;
+}
+
 /* Unless it `applies` the relay log, that is dropped. */
 static int stop_replication(struct mysql_session *session, bool applies)
 {
@@ -161,12 +173,17 @@ static int stop_replication(struct mysql_session *session, bool applies)
     if (resumed && !recovering && mysql_errant_resume(ocf, conn) != 0)
         return mysql_session_fail(
             session, "cannot compare gtid_binlog_pos with gtid_slave_pos");
-    if (followed && applies)
+    if (followed && applies && !mysql_errant_has_gap(ocf))
         rc = apply_relay_log(session);
     if (rc == EINPROGRESS)
         return rc;
-    if (!mysql_source_stop(ocf, conn, ""))
-        return mysql_session_fail(session, "cannot stop replication");
+    const int examined = stop_and_examine(session);
+
+    if (examined != 0)
+        return examined;
+    /* The missing transaction may be only in this relay log. */
+    if (mysql_errant_has_gap(ocf))
+        rc = 1;
     /* The crash marker then stays, so that no promotion relies on this node's position. */
     if (rc != 0)
         log_unapplied(session);
@@ -330,11 +347,14 @@ static int fetch_from(struct mysql_session *session, const char *node,
         (mysql_source_runs(session->conn, "IO") ||
          mysql_source_is_stopped(session->conn, "IO")))
         return rc;
-    mysql_source_stop(session->ocf, session->conn, "");
+    const int examined = stop_and_examine(session);
+
+    if (examined != 0)
+        return examined;
     mysql_conn_exec(session->conn, "RESET %s ALL", session->dialect->standby);
     if (!truncated && mysql_crash_marker_remove(session->ocf) != 0)
         return 1;
-    return rc == EINPROGRESS ? 1 : rc;
+    return rc == EINPROGRESS || mysql_errant_has_gap(session->ocf) ? 1 : rc;
 }
 
 /* Gives the data a position that no other node has. With the baseline before it, they are

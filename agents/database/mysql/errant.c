@@ -168,6 +168,25 @@ bool mysql_errant_is_marked(const struct ocf *ocf)
     return mysql_paths_has(ocf, MYSQL_IN_DATA, FILTERED);
 }
 
+int mysql_errant_note_gap(const struct ocf *ocf, const char *author,
+                          uint64_t number)
+{
+    ocf_log(ocf, LOG_WARNING,
+            "the errant transaction %s-%" PRIu64
+            " has displaced a replicated transaction with that number, so this "
+            "standby will be rebuilt",
+            author, number);
+    return mysql_paths_write(ocf, MYSQL_IN_DATA, FILTERED, "gap");
+}
+
+bool mysql_errant_has_gap(const struct ocf *ocf)
+{
+    char why[64];
+
+    return mysql_paths_read(ocf, MYSQL_IN_DATA, FILTERED, why, sizeof why) &&
+           strcmp(why, "gap") == 0;
+}
+
 void mysql_errant_add_filtered(const struct ocf *ocf,
                                struct driver_status *status)
 {

@@ -46,6 +46,11 @@ int mysql_errant_note_replay(const struct ocf *ocf, struct mysql_conn *conn);
 int mysql_errant_note_unlogged(const struct ocf *ocf);
 bool mysql_errant_is_marked(const struct ocf *ocf);
 
+/* Marks the data, because that write has left a gap in them (displaced.h); whether they have that mark. */
+int mysql_errant_note_gap(const struct ocf *ocf, const char *author,
+                          uint64_t number);
+bool mysql_errant_has_gap(const struct ocf *ocf);
+
 /* MySQL, with the row of `state`: whether the baseline's UUID has written more. */
 bool mysql_errant_is_beyond(const struct ocf *ocf,
                             const struct mysql_conn *conn,

@@ -3,17 +3,17 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 
 #include "agents/database/mysql/account.h"
 #include "agents/database/mysql/clients.h"
+#include "agents/database/mysql/displaced.h"
 #include "agents/database/mysql/errant.h"
+#include "agents/database/mysql/errant_log.h"
 #include "agents/database/mysql/group.h"
 #include "agents/database/mysql/gtid_set.h"
 #include "agents/database/mysql/import.h"
-#include "agents/database/mysql/log_files.h"
 #include "agents/database/mysql/log_reset.h"
 #include "agents/database/mysql/logging.h"
 #include "agents/database/mysql/login.h"
@@ -25,14 +25,7 @@
 #include "agents/database/support/budget.h"
 #include "lib/buf.h"
 
-enum { FIRST_EVENT = 4, PAGE_EVENTS = 1000, ROUNDS = 4 };
-
-/* The errant transactions of one author: its numbers above `after`, up to `last`. */
-struct errants {
-    char author[POSITION_AUTHOR_BYTES];
-    uint64_t after, last;
-    bool received; /* from the source, not made here */
-};
+enum { ROUNDS = 4 };
 
 /* --- which they are --- */
 
@@ -58,7 +51,8 @@ static bool without_author(const struct mysql_conn *conn, const char *author,
     return true;
 }
 
-static bool find_mariadb(const struct mysql_conn *conn, struct errants *errants)
+static bool find_mariadb(const struct mysql_conn *conn,
+                         struct mysql_errants *errants)
 {
     const struct position_part *stray, *head;
     struct position all, rest;
@@ -83,7 +77,7 @@ static bool find_mariadb(const struct mysql_conn *conn, struct errants *errants)
 
 /* MySQL: a relay that has dropped GTIDs refuses the standbys that have them. */
 static void ask_relay(const struct mysql_session *session,
-                      struct errants *errants)
+                      struct mysql_errants *errants)
 {
     struct mysql_conn *conn = session->conn, *relay;
 
@@ -107,7 +101,7 @@ static void ask_relay(const struct mysql_session *session,
 }
 
 static bool find_mysql(const struct mysql_session *session,
-                       struct errants *errants)
+                       struct mysql_errants *errants)
 {
     struct mysql_conn *conn = session->conn;
     struct position_part baseline;
@@ -120,7 +114,7 @@ static bool find_mysql(const struct mysql_session *session,
     const char *set = mysql_conn_text(conn, "all_gtids");
 
     if (mysql_errant_is_beyond(session->ocf, conn, &baseline)) {
-        *errants = (struct errants){.after = baseline.last};
+        *errants = (struct mysql_errants){.after = baseline.last};
         memcpy(errants->author, baseline.author, sizeof errants->author);
     }
     if (errants->author[0] == '\0')
@@ -131,9 +125,10 @@ static bool find_mysql(const struct mysql_session *session,
 }
 
 /* Needs the row of `state`, and leaves one, unless the connection is lost. */
-static bool find(const struct mysql_session *session, struct errants *errants)
+static bool find(const struct mysql_session *session,
+                 struct mysql_errants *errants)
 {
-    *errants = (struct errants){.last = 0};
+    *errants = (struct mysql_errants){.last = 0};
     return mysql_conn_number(session->conn, "is_read_only") != 0 &&
            (mysql_conn_is_mariadb(session->conn)
                 ? find_mariadb(session->conn, errants)
@@ -142,14 +137,14 @@ static bool find(const struct mysql_session *session, struct errants *errants)
 }
 
 static bool has_any(const struct position *position,
-                    const struct errants *errants)
+                    const struct mysql_errants *errants)
 {
     return position_last(position, errants->author) > errants->after;
 }
 
 /* Adopted writes are history, and a demoted primary's log may have what its successor needs. */
 static bool record_allows(const struct record *record, const char *self,
-                          const struct errants *errants)
+                          const struct mysql_errants *errants)
 {
     const struct record_node *own = record_get(record, self);
     const bool leads = strcmp(record->primary, self) == 0;
@@ -161,136 +156,6 @@ static bool record_allows(const struct record *record, const char *self,
         return false;
     return site_is_standby(record) ? !(leads && errants->received)
                                    : !leads && !errants->received;
-}
-
-/* --- reading their statements --- */
-
-/* Whether the logs before that file are known to have none of them. */
-static bool begins_before(struct mysql_conn *conn, const char *path,
-                          const struct errants *errants)
-{
-    struct position start;
-    const char *set;
-
-    if (mysql_conn_is_mariadb(conn))
-        return mysql_log_files_start(conn, path, &start) &&
-               !has_any(&start, errants);
-    set = mysql_log_files_start_set(conn, path);
-    return set != NULL &&
-           mysql_gtid_set_highest(set, errants->author) <= errants->after;
-}
-
-/* The server lists events slowly, but only it can read encrypted ones. */
-static uint64_t first_offset(const struct ocf *ocf, const char *path,
-                             const struct errants *errants)
-{
-    const struct smallfile_dir data = mysql_paths_data(ocf);
-    struct mysql_binlog log = {0};
-    size_t offset = FIRST_EVENT;
-
-    if (mysql_log_files_map(&data, path, MYSQL_BINLOG_HEADER_BYTES, &log)) {
-        offset = mysql_binlog_seek(&log, errants->author, errants->after);
-        mysql_log_files_unmap(&log);
-    }
-    return offset;
-}
-
-struct reading {
-    const struct errants *errants;
-    uint64_t awaited; /* the number whose statement is the next event, or 0 */
-    uint64_t proven;  /* the last number that was harmless */
-    uint64_t count;
-    bool harmful;
-};
-
-/* The current row is an event. A GTID is as "BEGIN GTID 0-1-7", or "SET ... 'UUID:7'". */
-static void read_event(const struct mysql_conn *conn, struct reading *reading)
-{
-    const char *type = mysql_conn_text(conn, "Event_type"),
-               *info = mysql_conn_text(conn, "Info");
-    char prefix[POSITION_AUTHOR_BYTES + 2];
-
-    if (reading->awaited != 0) {
-        reading->harmful = strncmp(type, "Query", strlen("Query")) != 0 ||
-                           !mysql_binlog_is_harmless(info);
-        if (reading->harmful)
-            return;
-        reading->proven = reading->awaited;
-        reading->awaited = 0;
-        reading->count++;
-    } else if (strcmp(type, "Gtid") == 0) {
-        snprintf(prefix, sizeof prefix,
-                 mysql_conn_is_mariadb(conn) ? " %s-" : "'%s:",
-                 reading->errants->author);
-        const char *gtid = strstr(info, prefix);
-        const uint64_t number =
-            gtid != NULL ? strtoull(gtid + strlen(prefix), NULL, 10) : 0;
-
-        if (number <= reading->errants->after)
-            return;
-        reading->awaited = number;
-        /* More than one statement may follow a BEGIN. */
-        reading->harmful =
-            mysql_conn_is_mariadb(conn) && strstr(info, "GTID ") != info;
-    }
-}
-
-static bool is_decided(const struct reading *reading)
-{
-    return reading->harmful || reading->proven >= reading->errants->last;
-}
-
-/* Each further page begins with the last event of the one before. */
-static bool read_file(const struct mysql_session *session, const char *path,
-                      struct reading *reading)
-{
-    struct mysql_conn *conn = session->conn;
-    uint64_t offset = first_offset(session->ocf, path, reading->errants);
-
-    for (int known = 0; !is_decided(reading); known = 1) {
-        if (!mysql_conn_exec(
-                conn, "SHOW BINLOG EVENTS IN %s FROM %" PRIu64 " LIMIT %d,%d",
-                mysql_conn_quote(conn, basename(path)), offset, known,
-                PAGE_EVENTS))
-            return false;
-        if (mysql_conn_number(conn, "Pos") == 0)
-            break;
-        do {
-            offset = mysql_conn_number(conn, "Pos");
-            read_event(conn, reading);
-        } while (!is_decided(reading) && mysql_conn_next(conn));
-        if (budget_is_spent(session->database, BUDGET_STOP))
-            return false;
-    }
-    return true;
-}
-
-/* Logs why not, without the statement, which may have a password. */
-static bool are_harmless(const struct mysql_session *session,
-                         const struct errants *errants)
-{
-    struct reading reading = {.errants = errants};
-    struct argv files = {0};
-    bool readable = false;
-    size_t i = mysql_log_files_list(session->conn, &files) ? files.count : 0;
-
-    while (i > 0 && !readable)
-        readable = begins_before(session->conn, files.words[--i], errants);
-    for (; readable && i < files.count && !is_decided(&reading); i++)
-        readable = read_file(session, files.words[i], &reading);
-    argv_free(&files);
-    /* MySQL's GTIDs may be in any order, or in no log. */
-    if (!reading.harmful && reading.proven == errants->last &&
-        (mysql_conn_is_mariadb(session->conn) ||
-         reading.count == errants->last - errants->after))
-        return true;
-    ocf_log(session->ocf, LOG_WARNING,
-            "the errant transaction %s%c%" PRIu64 " may have changed data: %s",
-            errants->author, mysql_conn_is_mariadb(session->conn) ? '-' : ':',
-            reading.harmful ? reading.awaited : errants->last,
-            reading.harmful ? "it is not FLUSH, ANALYZE TABLE or OPTIMIZE TABLE"
-                            : "the binary log cannot be read that far");
-    return false;
 }
 
 /* --- dropping them --- */
@@ -309,7 +174,8 @@ static bool has_unlogged_change(const struct mysql_conn *conn)
 
 /* Needs the row of `state`. */
 static bool list_remaining(struct mysql_conn *conn,
-                           const struct errants *errants, struct buf *gtids)
+                           const struct mysql_errants *errants,
+                           struct buf *gtids)
 {
     struct position rest;
 
@@ -353,12 +219,12 @@ static bool lock_writes(const struct mysql_session *session)
 
 /* With replay stopped. True also if there are others by now, and nothing was done. */
 static bool reset_without(const struct mysql_session *session,
-                          const struct errants *errants)
+                          const struct mysql_errants *errants)
 {
     const struct ocf *ocf = session->ocf;
     struct mysql_conn *conn = session->conn;
     struct buf gtids = {0};
-    struct errants now;
+    struct mysql_errants now;
     bool done;
 
     if ((mysql_conn_is_mariadb(conn) && !lock_writes(session)) ||
@@ -395,7 +261,7 @@ static bool resume_replay(const struct mysql_session *session)
 }
 
 static bool pause_and_reset(const struct mysql_session *session,
-                            const struct errants *errants)
+                            const struct mysql_errants *errants)
 {
     struct mysql_conn *conn = session->conn;
 
@@ -432,7 +298,7 @@ static int weigh_failure(const struct mysql_session *session)
 
 /* On a second connection: its end releases the lock, and a timeout leaves the first one usable. */
 static int drop(const struct mysql_session *session,
-                const struct errants *errants)
+                const struct mysql_errants *errants)
 {
     struct mysql_session second = *session;
     struct mysql_conn_failure failure;
@@ -454,7 +320,8 @@ static int drop(const struct mysql_session *session,
 }
 
 /* As mysql_harmless_drop. ENODATA: they stay. */
-static int examine(struct mysql_session *session, const struct errants *errants)
+static int examine(struct mysql_session *session,
+                   const struct mysql_errants *errants)
 {
     struct record record;
     /* A reset would hide imports and replayed logs. */
@@ -472,7 +339,8 @@ static int examine(struct mysql_session *session, const struct errants *errants)
         return ENODATA;
     if (mysql_errant_note_replay(session->ocf, session->conn) != 0)
         return 1;
-    if (mysql_errant_is_marked(session->ocf) || !are_harmless(session, errants))
+    if (mysql_errant_is_marked(session->ocf) ||
+        !mysql_errant_log_is_harmless(session, errants))
         return ENODATA;
     rc = drop(session, errants);
     if (rc == 0)
@@ -482,7 +350,7 @@ static int examine(struct mysql_session *session, const struct errants *errants)
 
 int mysql_harmless_drop(struct mysql_session *session)
 {
-    struct errants errants;
+    struct mysql_errants errants;
     int rc = 0;
 
     for (int round = 0; rc == 0 && find(session, &errants); round++) {
@@ -492,6 +360,9 @@ int mysql_harmless_drop(struct mysql_session *session)
             return rc;
         mysql_dialect_state(session->conn);
     }
+    rc = mysql_displaced_note(session);
+    if (rc != 0)
+        return rc;
     return *mysql_conn_text(session->conn, "id") != '\0'
                ? 0
                : mysql_session_fail(session, "cannot query the server");
@@ -499,7 +370,7 @@ int mysql_harmless_drop(struct mysql_session *session)
 
 bool mysql_harmless_may_exist(const struct mysql_session *session)
 {
-    struct errants errants;
+    struct mysql_errants errants;
 
     return mysql_dialect_state(session->conn) && find(session, &errants) &&
            !errants.received;

@@ -29,11 +29,13 @@ driver_sources += \
 	agents/database/mysql/dialect_mariadb.c \
 	agents/database/mysql/dialect_mysql.c \
 	agents/database/mysql/drill.c \
+	agents/database/mysql/displaced.c agents/database/mysql/displaced.h \
 	agents/database/mysql/driver.c agents/database/mysql/driver.h \
 	agents/database/mysql/install.c agents/database/mysql/install.h \
 	agents/database/mysql/handback.c agents/database/mysql/handback.h \
 	agents/database/mysql/inventory.c agents/database/mysql/inventory.h \
 	agents/database/mysql/errant.c agents/database/mysql/errant.h \
+	agents/database/mysql/errant_log.c agents/database/mysql/errant_log.h \
 	agents/database/mysql/error_log.c agents/database/mysql/error_log.h \
 	agents/database/mysql/events.c agents/database/mysql/events.h \
 	agents/database/mysql/former_replica.c agents/database/mysql/former_replica.h \

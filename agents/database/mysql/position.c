@@ -282,14 +282,20 @@ uint64_t mysql_position_server_id(const struct position_part *part)
     return id != NULL ? strtoull(id + 1, NULL, 10) : 0;
 }
 
+bool mysql_position_is_by_standby(const struct position_part *part)
+{
+    const uint64_t id = mysql_position_server_id(part);
+
+    return is_gtid(part) && id >= MYSQL_GTID_STANDBY_ID &&
+           !mysql_position_is_term_id(id);
+}
+
 const struct position_part *mysql_position_stray(
     const struct position *position)
 {
     for (size_t i = 0; i < position->count; i++) {
-        const uint64_t id = mysql_position_server_id(&position->parts[i]);
-
-        if (is_head(position, i) && id >= MYSQL_GTID_STANDBY_ID &&
-            !mysql_position_is_term_id(id))
+        if (is_head(position, i) &&
+            mysql_position_is_by_standby(&position->parts[i]))
             return &position->parts[i];
     }
     return NULL;

@@ -52,6 +52,9 @@ uint64_t mysql_position_server_id(const struct position_part *part);
 const struct position_part *mysql_position_head(const struct position *position,
                                                 const char *author);
 
+/* Whether its author is a read-only server. */
+bool mysql_position_is_by_standby(const struct position_part *part);
+
 /* A domain's newest write that was made on a read-only server, or NULL; whether there is one. */
 const struct position_part *mysql_position_stray(
     const struct position *position);

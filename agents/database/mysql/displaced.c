@@ -1,0 +1,98 @@
+#include "agents/database/mysql/displaced.h"
+
+#include <string.h>
+
+#include "agents/database/mysql/crash_marker.h"
+#include "agents/database/mysql/errant.h"
+#include "agents/database/mysql/errant_log.h"
+#include "agents/database/mysql/group.h"
+#include "agents/database/mysql/position.h"
+
+static uint64_t head_number(const struct position *position, const char *author)
+{
+    const struct position_part *head = mysql_position_head(position, author);
+
+    return head != NULL ? head->last : 0;
+}
+
+static bool is_of_second_site(uint64_t server_id)
+{
+    return MYSQL_GTID_NODE(server_id, false) >= MYSQL_GTID_NODE(0, true);
+}
+
+/* A full position has forgotten its oldest authors. */
+static bool may_be_adopted(const struct position *base,
+                           const struct position_part *write)
+{
+    if (position_last(base, write->author) >= write->last)
+        return true;
+    if (base->count < POSITION_FULL ||
+        write->last > head_number(base, write->author))
+        return false;
+    for (size_t i = 0; i < base->count; i++) {
+        if (base->parts[i].last < write->last &&
+            mysql_position_head(base, base->parts[i].author) ==
+                mysql_position_head(base, write->author))
+            return false;
+    }
+    return true;
+}
+
+static int postpone(const struct mysql_session *session, const char *why)
+{
+    return database_trouble(
+        session->database,
+        "cannot examine a statement that was logged on a standby yet: %s", why);
+}
+
+static int examine(const struct mysql_session *session,
+                   const struct position_part *write, bool own)
+{
+    struct mysql_conn *conn = session->conn;
+    const bool logged = mysql_errant_log_has(conn, write);
+    struct record record;
+
+    if (mysql_conn_errno(conn) != 0 || !mysql_dialect_state(conn))
+        return postpone(session, mysql_conn_error(conn));
+    if (!logged)
+        return 0;
+    if (!mysql_group_read(session->database, &record))
+        return postpone(session, "the replica group does not answer");
+    /* Whatever the active site's primary logs in its term is history. */
+    const bool of_primary =
+        !site_is_standby(&record) &&
+        (strcmp(record.primary, session->database->self) == 0 ||
+         (!own && write->last > head_number(&record.base, write->author)));
+
+    return record.term == 0 || of_primary || may_be_adopted(&record.base, write)
+               ? 0
+               : mysql_errant_note_gap(session->ocf, write->author,
+                                       write->last);
+}
+
+int mysql_displaced_note(const struct mysql_session *session)
+{
+    const struct ocf *ocf = session->ocf;
+    const struct mysql_conn *conn = session->conn;
+    const uint64_t own_id = mysql_conn_number(conn, "id");
+    struct position all;
+    int rc = 0;
+
+    if (!mysql_conn_is_mariadb(conn) ||
+        mysql_conn_number(conn, "is_read_only") == 0 ||
+        !mysql_dialect_position(conn, &all))
+        return 0;
+    for (size_t i = 0; rc == 0 && i < all.count; i++) {
+        const struct position_part *write = &all.parts[i];
+        const uint64_t id = mysql_position_server_id(write);
+
+        if (mysql_position_is_by_standby(write) &&
+            write->last < head_number(&all, write->author) &&
+            (id == own_id ||
+             (link_is_set(ocf) &&
+              is_of_second_site(id) == is_of_second_site(own_id))) &&
+            mysql_crash_marker_exists(ocf) && !mysql_errant_is_marked(ocf))
+            rc = examine(session, write, id == own_id);
+    }
+    return rc;
+}
