@@ -2,22 +2,19 @@
 
 #include <string.h>
 
+#include "agents/database/mysql/backup.h"
 #include "agents/database/mysql/crash_marker.h"
 #include "agents/database/mysql/errant.h"
 #include "agents/database/mysql/errant_log.h"
 #include "agents/database/mysql/group.h"
 #include "agents/database/mysql/position.h"
+#include "agents/database/mysql/site.h"
 
 static uint64_t head_number(const struct position *position, const char *author)
 {
     const struct position_part *head = mysql_position_head(position, author);
 
     return head != NULL ? head->last : 0;
-}
-
-static bool is_of_second_site(uint64_t server_id)
-{
-    return MYSQL_GTID_NODE(server_id, false) >= MYSQL_GTID_NODE(0, true);
 }
 
 /* A full position has forgotten its oldest authors. */
@@ -64,10 +61,11 @@ static int examine(const struct mysql_session *session,
         (strcmp(record.primary, session->database->self) == 0 ||
          (!own && write->last > head_number(&record.base, write->author)));
 
-    return record.term == 0 || of_primary || may_be_adopted(&record.base, write)
-               ? 0
-               : mysql_errant_note_gap(session->ocf, write->author,
-                                       write->last);
+    if (record.term == 0 || of_primary || may_be_adopted(&record.base, write))
+        return 0;
+    /* The same backup could replay that write again. */
+    return mysql_backup_note_refusal(session->ocf) != 0 ||
+           mysql_errant_note_gap(session->ocf, write->author, write->last) != 0;
 }
 
 int mysql_displaced_note(const struct mysql_session *session)
@@ -90,7 +88,7 @@ int mysql_displaced_note(const struct mysql_session *session)
             write->last < head_number(&all, write->author) &&
             (id == own_id ||
              (link_is_set(ocf) &&
-              is_of_second_site(id) == is_of_second_site(own_id))) &&
+              mysql_site_has_server_id(session->database, id))) &&
             mysql_crash_marker_exists(ocf) && !mysql_errant_is_marked(ocf))
             rc = examine(session, write, id == own_id);
     }

@@ -11,7 +11,7 @@
  *
  * INVARIANTS (tests/ocf/run-mysql-harmless)
  *   Data with a gap are reported as stray.
- *   Only a GTID in this server's own log counts, so a new copy is never marked.
+ *   Only a GTID in this server's own log counts, so a donor's copy is never marked.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_DISPLACED_H
 #define HOTWARM_AGENTS_DATABASE_MYSQL_DISPLACED_H

@@ -40,6 +40,18 @@ unsigned mysql_site_server_id(const struct database *database)
            MYSQL_GTID_NODE(database->self_id, is_noted(database->ocf, SIDE));
 }
 
+bool mysql_site_has_server_id(const struct database *database, uint64_t id)
+{
+    const bool second = is_noted(database->ocf, SIDE);
+
+    for (size_t i = 0; i < database->nodes.count; i++) {
+        if (id == MYSQL_GTID_STANDBY_ID +
+                      MYSQL_GTID_NODE(database->nodes.list[i].id, second))
+            return true;
+    }
+    return false;
+}
+
 /* A connection may keep the id that it began with, and the header of the binary log has it too. */
 bool mysql_site_correct_id(const struct database *database,
                            struct mysql_conn *conn)

@@ -26,6 +26,9 @@ void mysql_site_note(void *context, const struct record_site *site);
 /* This node's server_id; with MariaDB, only while it is read-only. */
 unsigned mysql_site_server_id(const struct database *database);
 
+/* Whether a node of this site has that id while it is read-only. */
+bool mysql_site_has_server_id(const struct database *database, uint64_t id);
+
 /* The site may not have been known when MySQL started. False: see mysql_conn_error. */
 bool mysql_site_correct_id(const struct database *database,
                            struct mysql_conn *conn);
