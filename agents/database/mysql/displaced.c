@@ -46,10 +46,10 @@ static int examine(const struct mysql_session *session,
                    const struct position_part *write, bool own)
 {
     struct mysql_conn *conn = session->conn;
-    const bool logged = mysql_errant_log_has(conn, write);
+    const bool logged = mysql_errant_log_may_have(conn, write);
     struct record record;
 
-    if (mysql_conn_errno(conn) != 0 || !mysql_dialect_state(conn))
+    if (!mysql_dialect_state(conn))
         return postpone(session, mysql_conn_error(conn));
     if (!logged)
         return 0;

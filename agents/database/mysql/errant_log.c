@@ -174,8 +174,8 @@ bool mysql_errant_log_is_harmless(const struct mysql_session *session,
     return false;
 }
 
-bool mysql_errant_log_has(struct mysql_conn *conn,
-                          const struct position_part *write)
+bool mysql_errant_log_may_have(struct mysql_conn *conn,
+                               const struct position_part *write)
 {
     struct mysql_errants errants = {.after = write->last - 1};
     struct argv files = {0};
@@ -185,5 +185,5 @@ bool mysql_errant_log_has(struct mysql_conn *conn,
                      begins_before(conn, files.words[0], &errants);
 
     argv_free(&files);
-    return has;
+    return has || mysql_conn_errno(conn) != 0;
 }

@@ -16,8 +16,8 @@ struct mysql_errants {
 bool mysql_errant_log_is_harmless(const struct mysql_session *session,
                                   const struct mysql_errants *errants);
 
-/* Whether that write is newer than the oldest log's beginning. False also on an error: see mysql_conn_errno. */
-bool mysql_errant_log_has(struct mysql_conn *conn,
-                          const struct position_part *write);
+/* Whether that write is newer than the oldest log's beginning. True also if that log cannot be read. */
+bool mysql_errant_log_may_have(struct mysql_conn *conn,
+                               const struct position_part *write);
 
 #endif
