@@ -10,8 +10,8 @@
  *   is a divergence as long as harmless.h does not drop it.
  *
  * INVARIANTS (tests/ocf/run-mysql-harmless)
- *   Data with a gap are reported as stray.
- *   Only a GTID in this server's own log counts, so a donor's copy is never marked.
+ *   Data with a gap are reported as stray, if its author is still a node of this site.
+ *   Only a GTID in this server's own log counts, so a donor's copy is not marked, unless reading the log fails.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_DISPLACED_H
 #define HOTWARM_AGENTS_DATABASE_MYSQL_DISPLACED_H
