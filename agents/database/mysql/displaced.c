@@ -9,6 +9,7 @@
 #include "agents/database/mysql/group.h"
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/site.h"
+#include "agents/database/mysql/source.h"
 
 static uint64_t head_number(const struct position *position, const char *author)
 {
@@ -42,11 +43,20 @@ static int postpone(const struct mysql_session *session, const char *why)
         "cannot examine a statement that was logged on a standby yet: %s", why);
 }
 
+/* Replay of a relay log after a crash has that error too (relay_log.h). */
+static bool may_have_collided(struct mysql_conn *conn)
+{
+    return !mysql_source_query(conn) ||
+           (mysql_conn_number(conn, "Last_SQL_Errno") == MYSQL_OUT_OF_ORDER &&
+            strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") != 0);
+}
+
 static int examine(const struct mysql_session *session,
                    const struct position_part *write, bool own)
 {
     struct mysql_conn *conn = session->conn;
-    const bool logged = mysql_errant_log_may_have(conn, write);
+    const bool logged = mysql_errant_log_may_have(conn, write) ||
+                        (own && may_have_collided(conn));
     struct record record;
 
     if (!mysql_dialect_state(conn))

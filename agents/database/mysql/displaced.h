@@ -11,7 +11,8 @@
  *
  * INVARIANTS (tests/ocf/run-mysql-harmless)
  *   Data with a gap are reported as stray, if its author is still a node of this site.
- *   Only a GTID in this server's own log counts, so a donor's copy is not marked, unless reading the log fails.
+ *   A GTID counts only while this server's log has it, or replay has that error. So a donor's copy is not
+ *   marked, unless asking the server fails. It is the donor that refuses to complete a copy with a gap.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_DISPLACED_H
 #define HOTWARM_AGENTS_DATABASE_MYSQL_DISPLACED_H
