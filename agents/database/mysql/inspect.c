@@ -318,7 +318,8 @@ static bool check_account(const struct check *check)
     return true;
 }
 
-/* What is built in differs between versions, and must not hold up an upgrade. */
+/* What is built in differs between versions, and must not hold up an upgrade. It is only a fact, because
+ * a new primary publishes at first what it has found as a standby. */
 static bool check_shared(const struct check *check)
 {
     if (!mysql_conn_exec(
@@ -327,7 +328,8 @@ static bool check_shared(const struct check *check)
             "@@lower_case_table_names) AS text "
             "UNION ALL SELECT CONCAT('innodb_page_size=', @@innodb_page_size) "
             "UNION ALL SELECT 'TLS (ssl_cert)' FROM DUAL WHERE @@ssl_cert<>'' "
-            "UNION ALL SELECT CONCAT('the plugin ', plugin_name) FROM "
+            "UNION ALL SELECT CONCAT(IF(plugin_library IS NULL, "
+            "'" INSPECTION_FACT "', ''), 'the plugin ', plugin_name) FROM "
             "information_schema.plugins WHERE plugin_status='ACTIVE' AND "
             "(%d OR plugin_library IS NOT NULL) AND (plugin_name LIKE "
             "'provider%%' OR plugin_type IN "

@@ -68,7 +68,9 @@ static bool satisfies(struct buf *traits, const char *trait)
     const char *sign = strstr(trait, " >= "), *at = buf_text(traits);
     char line[LINE_BYTES];
 
-    if (is_fact(trait) || has_line(traits, trait))
+    snprintf(line, sizeof line, INSPECTION_FACT "%.*s", PRECONDITION_TEXT_BYTES,
+             trait);
+    if (is_fact(trait) || has_line(traits, trait) || has_line(traits, line))
         return true;
     while (sign != NULL && next_line(&at, line)) {
         const size_t len = (size_t)(sign - trait) + strlen(" >= ");

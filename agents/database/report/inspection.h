@@ -20,6 +20,7 @@
  *   pg_hba.conf or "lower_case_table_names=1". Both list theirs, and the standby gets a defect
  *   for each that it lacks. A higher number satisfies "NAME >= NUMBER" too. A trait that begins
  *   with INSPECTION_FACT is left for the standby's check to compare; a change makes only its row due.
+ *   A standby's fact satisfies the trait with the same words.
  *
  * INVARIANTS (tests/unit/agents/database/report/test_inspection.c)
  *   No result fails a monitor. Texts and traits are shown to people, so they must hold no secret.

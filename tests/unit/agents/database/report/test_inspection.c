@@ -144,10 +144,12 @@ static void a_standby_needs_the_traits_of_its_primary(void **state)
     begin_after(0);
     inspection_trait(inspection, ROW, "one");
     inspection_trait(inspection, ROW, "two more");
+    inspection_trait(inspection, ROW, INSPECTION_FACT "four");
     end(true);
     begin_after(1000);
     inspection_compare(inspection, "term 1\ntrait disk-space one\ntrait "
-                                   "disk-space two\ntrait newer three\n");
+                                   "disk-space two\ntrait newer three\n"
+                                   "trait disk-space four\n");
     assert_string_equal(
         end(false),
         "defect disk-space degraded unlike the primary, it lacks two\n");
