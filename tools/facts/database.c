@@ -500,7 +500,8 @@ static void judge_service(const struct place *primary)
     tree_flag(primary->view->group->tree, "serving", false);
 }
 
-/* A standby that cannot be queried may still acknowledge writes. */
+/* A standby that cannot be queried may still acknowledge writes. Only the primary knows whether the
+ * acknowledgements of one that streams arrive. */
 static void judge_strict(const struct place *primary)
 {
     const struct group *group = primary->view->group;
@@ -512,6 +513,9 @@ static void judge_strict(const struct place *primary)
                 !tree_get_flag(member, "nosync") &&
                 lines_has_word("streaming busy unknown",
                                tree_get_text(member, "health"));
+    if (primary->health.reason.code == HEALTH_UNACKNOWLEDGED && wanted > 0 &&
+        able >= wanted)
+        able = wanted - 1;
     if (!cluster_is_strict(group->resource) || able >= wanted ||
         site_is_standby(&primary->view->record))
         return;

@@ -13,7 +13,7 @@ static const char *const states[] = {"unknown", "primary", "streaming",
 
 static const char *const codes[] = {
     "other",          "possible-loss", "choose-data", "unreachable",
-    "resynchronizes", "cannot-apply",  "behind"};
+    "resynchronizes", "cannot-apply",  "behind",      "unacknowledged"};
 
 struct health_reason health_make_reason(enum health_code code, const char *node)
 {

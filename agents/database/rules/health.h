@@ -60,7 +60,8 @@ enum health_code {
     HEALTH_UNREACHABLE,    /* no connection to `port` of `node` */
     HEALTH_RESYNCHRONIZES, /* the server takes a whole copy by itself */
     HEALTH_CANNOT_APPLY,   /* it receives writes, and fails to apply them */
-    HEALTH_LAGS            /* it applies writes, but is far behind */
+    HEALTH_LAGS,           /* it applies writes, but is far behind */
+    HEALTH_UNACKNOWLEDGED  /* too few standbys answer a strict primary */
 };
 
 struct health_reason {
