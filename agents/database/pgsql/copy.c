@@ -179,6 +179,13 @@ static int swap(void *context)
     return 0;
 }
 
+static bool rewinds(void *context)
+{
+    const struct backup *backup = context;
+
+    return pgsql_paths_has(backup->paths, PGSQL_FILE("rewinds"));
+}
+
 /* A rewind's job and its pg_control are valid only while the position is. */
 static bool is_frozen(const struct pgsql_paths *paths, const char *position)
 {
@@ -201,37 +208,34 @@ int pgsql_copy_receive(const struct database *database,
 {
     const struct driver_status *old = order->old;
     char path[PGSQL_PATHS_BYTES + sizeof DIRECTORY], position[PATH_BYTES];
-    char progress[DRIVER_TROUBLE_BYTES], failure[DRIVER_TROUBLE_BYTES];
+    char progress[DRIVER_TROUBLE_BYTES];
     struct backup backup = {
         paths, order->source, old, {"0", "0/0"}, order->remote};
     struct copy_job job = {.dir = paths->dir,
                            .wait_ms = WAIT_MS,
                            .held = order->held,
-                           .rewinds =
-                               pgsql_paths_has(paths, PGSQL_FILE("rewinds")),
+                           .rewinds = rewinds,
                            .obstacle = order->obstacle,
                            .context = &backup,
                            .is_running = is_running,
                            .start = start,
                            .swap = swap};
+    const bool rewinding = rewinds(&backup);
     int rc;
 
-    if (old == NULL && job.rewinds)
+    if (old == NULL && rewinding)
         return EINPROGRESS;
     if (old != NULL && !old->empty && pgsql_installation_is_tested(paths))
         pgsql_position_end(&old->position, &backup.end);
     snprintf(position, sizeof position, "%s %s", backup.end.timeline,
              backup.end.lsn);
-    if (job.rewinds && !is_frozen(paths, position))
+    if (rewinding && !is_frozen(paths, position))
         return program_end(paths->ocf) != OCF_SUCCESS ||
                PGSQL_SCRIPT(paths, "freeze", paths->data) != OCF_SUCCESS ||
                pgsql_paths_write(paths, PGSQL_FILE("rewinds"), position) !=
                    OCF_SUCCESS;
     snprintf(path, sizeof path, "%s/" DIRECTORY, paths->data);
     job.dir.path = path;
-    if (!job.rewinds &&
-        smallfile_read_line(&job.dir, "failed", failure, sizeof failure))
-        job.obstacle = failure;
     rc = copy_job_advance(database, &job);
     if (rc == EINPROGRESS && database->trouble[0] == '\0' &&
         smallfile_read_line(&job.dir, "progress", progress, sizeof progress))

@@ -29,12 +29,18 @@ static int receive(const struct database *database, const struct copy_job *job)
 
     if (smallfile_exists(&job->dir, "done"))
         return 0;
-    if (has_failed(database, job, cause))
+    const bool failed = has_failed(database, job, cause);
+
+    if (failed)
         copy_attempts_fail(database->ocf, cause);
     else if (running)
         return EINPROGRESS;
-    copy_cause_report(database->ocf, job->rewinds ? EVENT_REWIND : EVENT_COPY,
-                      job->obstacle);
+    if (job->rewinds != NULL && job->rewinds(job->context))
+        copy_cause_report(database->ocf, EVENT_REWIND, job->obstacle);
+    else
+        copy_cause_report(database->ocf, EVENT_COPY,
+                          failed && job->rewinds != NULL ? cause
+                                                         : job->obstacle);
     if (job->start(job->context) != 0)
         return 1;
     /* Not before: an action may be ended while it prepares the start. */
