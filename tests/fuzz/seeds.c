@@ -210,6 +210,7 @@ static void seed_resp(void)
                                        "TYPE key",
                                        "RENAME key other",
                                        "KEYS o*[a-z]?",
+                                       "KEYS o[a-",
                                        "SCAN 0 MATCH * COUNT 10 TYPE string",
                                        "DBSIZE",
                                        "EXPIRE other 10 GT",
