@@ -119,7 +119,8 @@ struct driver_status {
      * the server's own error. "" only while it does both. Of a writable server: why clients
      * cannot write all the same. */
     char trouble[DRIVER_TROUBLE_BYTES];
-    enum health_code trouble_code; /* of a standby */
+    /* Of a standby. A primary has HEALTH_UNACKNOWLEDGED while writes need standbys that are connected but silent. */
+    enum health_code trouble_code;
 };
 
 /* How many standbys have to acknowledge a write, and which ones may. */

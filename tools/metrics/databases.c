@@ -68,7 +68,8 @@ static void add_states(const struct search *search, const struct group *group,
         bool well = *reports_text(reply, member_at, REPORTS_STALL) == '\0';
         struct health_defects defects = precondition_summarize(
             reports_text(reply, member_at, REPORTS_HEALTH));
-        well = well && !health.impaired && !defects.unserving;
+        well = well && !health.impaired && !defects.unserving &&
+               health.reason.code != HEALTH_UNACKNOWLEDGED;
         if (serves && record_is_leased(record))
             well = well && !is_denied(search->holder, node, group->name);
         tree_flag(member, "serves", well && serves);

@@ -52,9 +52,12 @@ static void probe_acks(struct mysql_session *session,
     /* The probe is DDL, after which the server could not cut off the waiting commits. */
     if (mysql_tail_must_wait(session->database, conn) != 0)
         return;
-    if (mysql_sync_probe(session->database, conn))
+    if (mysql_sync_probe(session->database, conn)) {
         status->waits_ms = 0;
-    else if (status->ackers >= status->acks)
+        return;
+    }
+    status->trouble_code = HEALTH_UNACKNOWLEDGED;
+    if (status->ackers >= status->acks)
         status->ackers = status->acks - 1;
 }
 

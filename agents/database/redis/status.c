@@ -73,6 +73,8 @@ static int primary_status(const struct redis_session *redis,
         status->waits_ms = DRIVER_PATIENCE_MS;
     else if (are_all_overdue(info))
         status->waits_ms = DRIVER_DOUBT_MS;
+    if (info->good_replicas < redis->min_replicas && info->standby_count > 0)
+        status->trouble_code = HEALTH_UNACKNOWLEDGED;
     if (redis->min_replicas > 0 && info->good_replicas > 0 &&
         disk_refuse(redis->ocf, redis_session_dir(redis), redis->config.uid))
         return 1;
