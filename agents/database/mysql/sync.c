@@ -28,20 +28,28 @@ bool mysql_sync_set_acks(struct mysql_conn *conn, unsigned acks)
            mysql_sync_enable(conn, dialect->primary, acks > 0);
 }
 
-/* A write that waits for a lock, during a backup for example, is inconclusive. */
+static uint64_t count_unacknowledged(struct mysql_conn *conn,
+                                     const char *statement)
+{
+    return mysql_conn_count(
+        conn,
+        "SELECT COUNT(*) FROM information_schema.processlist "
+        "WHERE info=%s AND IFNULL(state, '') NOT LIKE '%%lock%%'",
+        mysql_conn_quote(conn, statement));
+}
+
+/* A write that waits for a lock, during a backup for example, is inconclusive. But that lock may be
+ * held by an earlier one that waits for a standby. */
 bool mysql_sync_write(const struct database *database, struct mysql_conn *conn,
                       const char *settings, const char *statement)
 {
     const uint64_t until = ocf_now_ms() + ACK_MS;
+    const uint64_t earlier = count_unacknowledged(conn, statement);
     struct mysql_conn *other;
     uint64_t id = 0;
 
     /* With sync_strict, unacknowledged writes would pile up. */
-    if (mysql_conn_count(
-            conn,
-            "SELECT COUNT(*) FROM information_schema.processlist "
-            "WHERE info=%s AND IFNULL(state, '') NOT LIKE '%%lock%%'",
-            mysql_conn_quote(conn, statement)) >= PROBES)
+    if (earlier >= PROBES)
         return false;
     other = mysql_login_send(database, settings, statement, &id);
     if (other == NULL)
@@ -58,7 +66,8 @@ bool mysql_sync_write(const struct database *database, struct mysql_conn *conn,
             mysql_conn_number(conn, "id") == 0)
             return true;
     } while (ocf_now_ms() < until);
-    return mysql_conn_number(conn, "waits") == 0;
+    return mysql_conn_number(conn, "waits") == 0 &&
+           (earlier == 0 || count_unacknowledged(conn, statement) == 0);
 }
 
 /* A standby that was disconnected before it could acknowledge does so only with the next write,
