@@ -313,19 +313,29 @@ void mysql_binlog_scan_mysql(struct mysql_binlog *log, const char *uuid,
 
 /* --- both --- */
 
-size_t mysql_binlog_seek(const struct mysql_binlog *log, const char *author,
-                         uint64_t last)
+/* MariaDB's second event says that the others are encrypted. */
+static bool is_plain(const struct mysql_binlog *log)
 {
-    size_t found = MAGIC_BYTES;
+    if (!has_plain_magic(log))
+        return false;
+    const size_t second = MAGIC_BYTES + event_length(log, MAGIC_BYTES);
 
-    for (size_t at = found, length;
-         has_plain_magic(log) && (length = event_length(log, at)) > 0;
+    return event_length(log, second) > 0 &&
+           log->bytes[second + TYPE_AT] != MARIADB_ENCRYPTION;
+}
+
+size_t mysql_binlog_seek(const struct mysql_binlog *log, size_t from,
+                         const char *author, uint64_t last)
+{
+    size_t found = from;
+
+    if (!is_plain(log) || from > log->size)
+        return from;
+    for (size_t at = from, length; (length = event_length(log, at)) > 0;
          at += length) {
         const unsigned char *event = log->bytes + at;
         struct position_part gtid;
 
-        if (event[TYPE_AT] == MARIADB_ENCRYPTION)
-            return MAGIC_BYTES;
         found = at;
         if (read_gtid(event, length, &gtid)
                 ? strcmp(gtid.author, author) == 0 && gtid.last > last

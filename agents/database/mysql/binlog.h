@@ -51,10 +51,10 @@ void mysql_binlog_scan_mariadb(struct mysql_binlog *log,
 void mysql_binlog_scan_mysql(struct mysql_binlog *log, const char *uuid,
                              uint64_t last);
 
-/* The offset of the first write of `author` after number `last`, or else of the last event. In an encrypted
- * file, that of the first event. */
-size_t mysql_binlog_seek(const struct mysql_binlog *log, const char *author,
-                         uint64_t last);
+/* The offset of the first write of `author` after number `last`, or else of the last event. It begins
+ * with the event at `from`. In an encrypted file, it returns `from`. */
+size_t mysql_binlog_seek(const struct mysql_binlog *log, size_t from,
+                         const char *author, uint64_t last);
 
 /* Whether a statement, as SHOW BINLOG EVENTS prints it, is known to change no data. */
 bool mysql_binlog_is_harmless(const char *info);

@@ -51,6 +51,14 @@ static bool may_have_collided(struct mysql_conn *conn)
             strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") != 0);
 }
 
+/* A node reports the position of a copy before it replicates. */
+static bool is_after_report(const struct record_node *node,
+                            const struct position_part *write)
+{
+    return node != NULL && node->term > 0 && node->copies == 0 &&
+           write->last > head_number(&node->position, write->author);
+}
+
 static int examine(const struct mysql_session *session,
                    const struct position_part *write, bool own)
 {
@@ -61,10 +69,11 @@ static int examine(const struct mysql_session *session,
 
     if (!mysql_dialect_state(conn))
         return postpone(session, mysql_conn_error(conn));
-    if (!logged)
-        return 0;
     if (!mysql_group_read(session->database, &record))
         return postpone(session, "the replica group does not answer");
+    if (!logged &&
+        !is_after_report(record_get(&record, session->database->self), write))
+        return 0;
     /* Whatever the active site's primary logs in its term is history. */
     const bool of_primary =
         !site_is_standby(&record) &&

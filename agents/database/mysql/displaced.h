@@ -11,8 +11,9 @@
  *
  * INVARIANTS (tests/ocf/run-mysql-harmless)
  *   Data with a gap are reported as stray, if its author is still a node of this site.
- *   A GTID counts only while this server's log has it, or replay has that error. So a donor's copy is not
- *   marked, unless asking the server fails. It is the donor that refuses to complete a copy with a gap.
+ *   A GTID counts only if this server's log has it, replay has that error, or it is newer than the node's
+ *   last report. So a donor's copy is not marked, unless asking the server fails.
+ *   It is the donor that refuses to complete a copy with a gap.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_DISPLACED_H
 #define HOTWARM_AGENTS_DATABASE_MYSQL_DISPLACED_H

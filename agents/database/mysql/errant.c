@@ -6,6 +6,7 @@
 #include <syslog.h>
 
 #include "agents/database/mysql/adoption.h"
+#include "agents/database/mysql/binlog.h"
 #include "agents/database/mysql/crash_marker.h"
 #include "agents/database/mysql/dialect.h"
 #include "agents/database/mysql/gtid_set.h"
@@ -57,6 +58,22 @@ static bool is_own(const struct mysql_conn *conn,
     return strcmp(baseline->parts[0].author, mysql_conn_text(conn, "id")) == 0;
 }
 
+/* MariaDB: whether a domain's newest write is new, and has none of the agent's server_ids. */
+static bool has_manual_write(const struct position *position,
+                             const struct position *baseline)
+{
+    for (size_t i = 0; i < position->count; i++) {
+        const struct position_part *part = &position->parts[i];
+        const uint64_t id = mysql_position_server_id(part);
+
+        if (id > 0 && id < MYSQL_GTID_ORIGIN_ID &&
+            part == mysql_position_head(position, part->author) &&
+            part->last > position_last(baseline, part->author))
+            return true;
+    }
+    return false;
+}
+
 void mysql_errant_detect(const struct ocf *ocf, const struct mysql_conn *conn,
                          struct driver_status *status)
 {
@@ -64,7 +81,9 @@ void mysql_errant_detect(const struct ocf *ocf, const struct mysql_conn *conn,
     bool known = read_baseline(ocf, &baseline);
 
     if (mysql_conn_is_mariadb(conn)) {
-        status->stray = mysql_position_is_stray(&status->position);
+        status->stray =
+            mysql_position_is_stray(&status->position) &&
+            !(known && has_manual_write(&status->position, &baseline));
         status->foreign = !status->stray && known &&
                           !position_has(&baseline, &status->position);
     } else if (known && has_errant(conn, &baseline)) {
@@ -393,6 +412,21 @@ static bool continue_domains(struct mysql_conn *conn, uint64_t term)
             break;
     }
     return false;
+}
+
+void mysql_errant_supersede(const struct database *database,
+                            struct mysql_conn *conn,
+                            const struct position *position)
+{
+    const struct position_part *stray =
+        mysql_conn_is_mariadb(conn) ? mysql_position_stray(position) : NULL;
+    char settings[64];
+
+    if (stray == NULL)
+        return;
+    snprintf(settings, sizeof settings, "sql_log_bin=1, gtid_domain_id=%.*s",
+             (int)strcspn(stray->author, "-"), stray->author);
+    mysql_sync_write(database, conn, settings, MYSQL_BINLOG_MARIADB_PROBE);
 }
 
 /* Errant writes that the administrator has adopted become part of the new term's history, so

@@ -49,15 +49,16 @@ static bool begins_before(struct mysql_conn *conn, const char *path,
 }
 
 /* The server lists events slowly, but only it can read encrypted ones. */
-static uint64_t first_offset(const struct ocf *ocf, const char *path,
-                             const struct mysql_errants *errants)
+static uint64_t skip_others(const struct ocf *ocf, const char *path,
+                            uint64_t offset,
+                            const struct mysql_errants *errants)
 {
     const struct smallfile_dir data = mysql_paths_data(ocf);
     struct mysql_binlog log = {0};
-    size_t offset = FIRST_EVENT;
 
     if (mysql_log_files_map(&data, path, MYSQL_BINLOG_HEADER_BYTES, &log)) {
-        offset = mysql_binlog_seek(&log, errants->author, errants->after);
+        offset = mysql_binlog_seek(&log, (size_t)offset, errants->author,
+                                   errants->after);
         mysql_log_files_unmap(&log);
     }
     return offset;
@@ -104,14 +105,22 @@ static bool is_decided(const struct reading *reading)
     return reading->harmful || reading->proven >= reading->errants->last;
 }
 
-/* Each further page begins with the last event of the one before. */
+/* Each further page begins with the last event of the one before, unless others' writes can be skipped. */
 static bool read_file(const struct mysql_session *session, const char *path,
                       struct reading *reading)
 {
     struct mysql_conn *conn = session->conn;
-    uint64_t offset = first_offset(session->ocf, path, reading->errants);
+    uint64_t offset = FIRST_EVENT;
 
     for (int known = 0; !is_decided(reading); known = 1) {
+        const uint64_t next =
+            reading->awaited == 0
+                ? skip_others(session->ocf, path, offset, reading->errants)
+                : offset;
+
+        if (next != offset)
+            known = 0;
+        offset = next;
         if (!mysql_conn_exec(
                 conn, "SHOW BINLOG EVENTS IN %s FROM %" PRIu64 " LIMIT %d,%d",
                 mysql_conn_quote(conn, basename(path)), offset, known,

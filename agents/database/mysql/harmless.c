@@ -158,6 +158,22 @@ static bool record_allows(const struct record *record, const char *self,
                                    : !leads && !errants->received;
 }
 
+/* MariaDB: whether replication has begun with them. A source ignores a domain that it has never had, so they
+ * would count as received for ever. */
+static bool are_requested(const struct mysql_session *session,
+                          const struct mysql_errants *errants)
+{
+    struct mysql_conn *conn = session->conn;
+    struct position requested;
+
+    return mysql_conn_is_mariadb(conn) && !errants->received &&
+           errants->after == 0 && mysql_source_query(conn) &&
+           mysql_position_parse(
+               mysql_conn_text(conn, session->dialect->received), "",
+               &requested) &&
+           has_any(&requested, errants);
+}
+
 /* --- dropping them --- */
 
 /* MariaDB refuses a GTID whose number is taken. Usually that happens before its transaction begins, or
@@ -331,7 +347,8 @@ static int examine(struct mysql_session *session,
         return rc;
     if (!mysql_group_read(session->database, &record))
         return postpone(session, "the replica group does not answer");
-    if (!record_allows(&record, session->database->self, errants))
+    if (!record_allows(&record, session->database->self, errants) ||
+        are_requested(session, errants))
         return ENODATA;
     /* MariaDB would also forget this author's adopted writes. */
     if (mysql_conn_is_mariadb(session->conn) &&

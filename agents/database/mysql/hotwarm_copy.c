@@ -20,7 +20,8 @@
  * If HOTWARM_COPY_RATE_FILE names a file, its number limits the bytes per second. It is read once
  * a second; 0 means no limit.
  *
- * The transfer fails if the other node dies or is silent for too long.
+ * The transfer fails if the other node dies or is silent for too long. With TLS, it also fails at the
+ * receiver if the sender's COMMAND fails.
  *
  * `spool` passes its input on. Once HURRY-FILE exists, the input no longer waits for the output: the
  * backlog goes into a nameless file in DIRECTORY. It fails if that takes more space than is left free.
@@ -223,7 +224,7 @@ static bool pump(const struct connection *from, const struct connection *to)
         if (!put(to, chunk, (size_t)len))
             return false;
     }
-    return len == 0 && (to->tls == NULL || SSL_shutdown(to->tls) >= 0);
+    return len == 0;
 }
 
 /* Connects the command's standard input or output to the other node. Returns the exit status. */
@@ -250,7 +251,9 @@ static int run(const struct connection *peer, int standard, char **command)
     if (code != 0)
         warn("the transfer failed");
     close(own.fd);
-    return waitpid(child, &status, 0) == child && status == 0 ? code : 1;
+    if (waitpid(child, &status, 0) != child || status != 0 || code != 0)
+        return 1;
+    return !input && peer->tls != NULL && SSL_shutdown(peer->tls) < 0;
 }
 
 /* --- receiving --- */

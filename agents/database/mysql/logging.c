@@ -255,6 +255,15 @@ static bool bar_older_data(const struct mysql_session *session, const char *gap)
            mysql_paths_remove(session->ocf, MYSQL_IN_DATA, GAP) == 0;
 }
 
+int mysql_logging_note_gap(const struct ocf *ocf)
+{
+    char now[24];
+
+    snprintf(now, sizeof now, "%" PRId64, (int64_t)time(NULL));
+    return !mysql_paths_has(ocf, MYSQL_IN_DATA, GAP) &&
+           mysql_paths_write(ocf, MYSQL_IN_DATA, GAP, now) != 0;
+}
+
 void mysql_logging_check(struct mysql_session *session,
                          struct driver_status *status)
 {
@@ -276,7 +285,6 @@ void mysql_logging_check(struct mysql_session *session,
             !mysql_errant_is_promoted(session->ocf, session->conn) ||
             !bar_older_data(session, gap);
     } else if (*filter != '\0') {
-        snprintf(gap, sizeof gap, "%" PRId64, (int64_t)time(NULL));
-        mysql_paths_write(session->ocf, MYSQL_IN_DATA, GAP, gap);
+        mysql_logging_note_gap(session->ocf);
     }
 }

@@ -42,6 +42,10 @@ bool mysql_logging_set_format(const struct ocf *ocf, struct mysql_conn *conn,
 void mysql_logging_check(struct mysql_session *session,
                          struct driver_status *status);
 
+/* Notes that replication cannot give another node the same rows. If these data become a primary's, all
+ * others then need a copy. */
+int mysql_logging_note_gap(const struct ocf *ocf);
+
 /* Before a promotion, and before the server gets another node's writes. */
 int mysql_logging_end_term(const struct ocf *ocf);
 

@@ -14,7 +14,7 @@
  *   fresh            `initialize`    new system tables; until the server has answered
  *   joined           adoption        it has been in a cluster, "blank" or with "data"; always
  *   unlogged         start           its binary log once skipped databases; always
- *   gap              logging         when it was first a primary with a filter; until its log bars older data
+ *   gap              logging         since when its log cannot reproduce its rows; until its log bars older data
  *   replica          former_replica  the claim, NODE GTID OFFSET FILE; until it is settled
  *   source           adoption        the position of a MySQL server that joined without a source; always
  *   host.ADDRESS     hosts           what that name last resolved to; always
