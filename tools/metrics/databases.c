@@ -48,10 +48,19 @@ static bool renews_lease(const struct group *holder,
     return false;
 }
 
+static bool is_member(const struct record *record, const char *node)
+{
+    const struct record_node *found = record_get(record, node);
+
+    return found != NULL && found->member;
+}
+
 static void add_states(const struct search *search, const struct group *group,
                        const struct record *record, const redisReply *reply)
 {
     struct health health;
+    bool unfollowed = false;
+    unsigned streaming = 0;
 
     TREE_EACH (member, group->tree, "members") {
         const char *node = tree_get_text(member, "node");
@@ -72,11 +81,16 @@ static void add_states(const struct search *search, const struct group *group,
                health.reason.code != HEALTH_UNACKNOWLEDGED;
         if (serves && record_is_leased(record))
             well = well && !is_denied(search->holder, node, group->name);
+        unfollowed |= serves && health.reason.code == HEALTH_UNFOLLOWED;
+        streaming +=
+            health.state == HEALTH_STREAMING && is_member(record, node);
         tree_flag(member, "serves", well && serves);
         tree_flag(member, "sound", well && health_replicates(&health, record));
     }
+    /* A standby reports its return before the primary does. */
     tree_flag(group->tree, "serving",
-              tree_count(group->tree, "members", "serves") > 0);
+              !(unfollowed && streaming < record->acks) &&
+                  tree_count(group->tree, "members", "serves") > 0);
     reports_take(group, reply);
 }
 

@@ -224,7 +224,8 @@ enum failover_result failover_publish(struct failover *failover, bool promoted,
     snprintf(health.why, sizeof health.why, "%s", failover->out.why);
     if (health.state == HEALTH_WAITING || health.state == HEALTH_STALLED ||
         health.state == HEALTH_BUSY ||
-        failover->out.reason.code == HEALTH_UNACKNOWLEDGED)
+        failover->out.reason.code == HEALTH_UNACKNOWLEDGED ||
+        failover->out.reason.code == HEALTH_UNFOLLOWED)
         health.reason = failover->out.reason;
     *verdict = fitness_judge(&view, &health);
     find_primary(failover, &view, &health);

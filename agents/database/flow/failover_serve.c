@@ -257,9 +257,13 @@ enum failover_result failover_keep_serving(struct failover *failover,
     if (!failover_site_admits(failover, record))
         return failover_site_lead(failover);
     failover->out.state = HEALTH_PRIMARY;
-    if (failover->policy.strict && status->waits_ms >= DRIVER_PATIENCE_MS &&
-        status->trouble_code == HEALTH_UNACKNOWLEDGED)
-        failover->out.reason = health_make_reason(HEALTH_UNACKNOWLEDGED, "");
+    if (failover->policy.strict && status->waits_ms >= DRIVER_PATIENCE_MS) {
+        if (status->trouble_code == HEALTH_UNACKNOWLEDGED)
+            failover->out.reason =
+                health_make_reason(HEALTH_UNACKNOWLEDGED, "");
+        else if (status->ackers < status->acks)
+            failover->out.reason = health_make_reason(HEALTH_UNFOLLOWED, "");
+    }
     int rc = note_unlogged(failover, record, status);
 
     if (rc == 0)

@@ -61,7 +61,8 @@ enum health_code {
     HEALTH_RESYNCHRONIZES, /* the server takes a whole copy by itself */
     HEALTH_CANNOT_APPLY,   /* it receives writes, and fails to apply them */
     HEALTH_LAGS,           /* it applies writes, but is far behind */
-    HEALTH_UNACKNOWLEDGED  /* too few standbys answer a strict primary */
+    HEALTH_UNACKNOWLEDGED, /* too few standbys answer a strict primary */
+    HEALTH_UNFOLLOWED      /* too few are connected to it, and writes wait */
 };
 
 struct health_reason {
