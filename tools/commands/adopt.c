@@ -106,7 +106,8 @@ static void describe(const struct record_change *change)
 
     tree_text(change->result, "summary",
               "The data of %s become the database %s%s. Nodes with an older "
-              "state of these data catch up; all other data are replaced by a "
+              "state of these data catch up if they can; all other data are "
+              "replaced by a "
               "copy.",
               change->node, change->name,
               own->empty ? ", which is then EMPTY" : "");

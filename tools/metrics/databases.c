@@ -48,19 +48,10 @@ static bool renews_lease(const struct group *holder,
     return false;
 }
 
-static bool is_member(const struct record *record, const char *node)
-{
-    const struct record_node *found = record_get(record, node);
-
-    return found != NULL && found->member;
-}
-
 static void add_states(const struct search *search, const struct group *group,
                        const struct record *record, const redisReply *reply)
 {
     struct health health;
-    bool unfollowed = false;
-    unsigned streaming = 0;
 
     TREE_EACH (member, group->tree, "members") {
         const char *node = tree_get_text(member, "node");
@@ -78,19 +69,15 @@ static void add_states(const struct search *search, const struct group *group,
         struct health_defects defects = precondition_summarize(
             reports_text(reply, member_at, REPORTS_HEALTH));
         well = well && !health.impaired && !defects.unserving &&
-               health.reason.code != HEALTH_UNACKNOWLEDGED;
+               health.reason.code != HEALTH_UNACKNOWLEDGED &&
+               health.reason.code != HEALTH_UNFOLLOWED;
         if (serves && record_is_leased(record))
             well = well && !is_denied(search->holder, node, group->name);
-        unfollowed |= serves && health.reason.code == HEALTH_UNFOLLOWED;
-        streaming +=
-            health.state == HEALTH_STREAMING && is_member(record, node);
         tree_flag(member, "serves", well && serves);
         tree_flag(member, "sound", well && health_replicates(&health, record));
     }
-    /* A standby reports its return before the primary does. */
     tree_flag(group->tree, "serving",
-              !(unfollowed && streaming < record->acks) &&
-                  tree_count(group->tree, "members", "serves") > 0);
+              tree_count(group->tree, "members", "serves") > 0);
     reports_take(group, reply);
 }
 

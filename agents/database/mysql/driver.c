@@ -16,6 +16,7 @@
 #include "agents/database/mysql/describe.h"
 #include "agents/database/mysql/displaced.h"
 #include "agents/database/mysql/errant.h"
+#include "agents/database/mysql/errant_primary.h"
 #include "agents/database/mysql/former_replica.h"
 #include "agents/database/mysql/harmless.h"
 #include "agents/database/mysql/inspect.h"
@@ -636,7 +637,8 @@ static int promote(void *context, uint64_t term)
         return rc;
     session->has_status = false;
     /* From now on, all of this server's data belong to the term's history. */
-    if (mysql_errant_promote(session->ocf, session->conn, term) != 0 ||
+    if (mysql_errant_primary_adopt(session, term) != 0 ||
+        mysql_errant_promote(session->ocf, session->conn, term) != 0 ||
         mysql_former_replica_forget(session->ocf) != 0 ||
         mysql_myisam_forget(session->ocf) != 0 ||
         mysql_crash_marker_remove(session->ocf) != 0 ||

@@ -6,7 +6,6 @@
 #include <syslog.h>
 
 #include "agents/database/mysql/adoption.h"
-#include "agents/database/mysql/binlog.h"
 #include "agents/database/mysql/crash_marker.h"
 #include "agents/database/mysql/dialect.h"
 #include "agents/database/mysql/gtid_set.h"
@@ -16,7 +15,6 @@
 #include "agents/database/mysql/read_only.h"
 #include "agents/database/mysql/skipped.h"
 #include "agents/database/mysql/source.h"
-#include "agents/database/mysql/sync.h"
 #include "agents/database/mysql/user.h"
 
 static const char BASELINE[] = "hotwarm.closed";
@@ -388,47 +386,6 @@ int mysql_errant_follow(const struct ocf *ocf, struct mysql_conn *conn)
             : NULL);
 }
 
-/* MariaDB: the primary's writes go to one domain, so an adopted errant write would stay the newest
- * of another. No standby is connected yet, so semi-sync is off meanwhile. */
-static bool continue_domains(struct mysql_conn *conn, uint64_t term)
-{
-    const struct position_part *stray;
-    struct position position;
-
-    while (mysql_dialect_state(conn)) {
-        bool semi = mysql_conn_number(conn, "acks") > 0;
-
-        if (!mysql_dialect_position(conn, &position) ||
-            !position_is_whole(&position) ||
-            (stray = mysql_position_stray(&position)) == NULL)
-            return true;
-        if (!mysql_sync_enable(conn, "master", false) ||
-            !mysql_conn_exec(
-                conn, "SET SESSION server_id=%" PRIu64 ", gtid_domain_id=%.*s",
-                MYSQL_GTID_TERM_ID + term, (int)strcspn(stray->author, "-"),
-                stray->author) ||
-            !mysql_adoption_empty_write(conn) ||
-            !mysql_sync_enable(conn, "master", semi))
-            break;
-    }
-    return false;
-}
-
-void mysql_errant_supersede(const struct database *database,
-                            struct mysql_conn *conn,
-                            const struct position *position)
-{
-    const struct position_part *stray =
-        mysql_conn_is_mariadb(conn) ? mysql_position_stray(position) : NULL;
-    char settings[64];
-
-    if (stray == NULL)
-        return;
-    snprintf(settings, sizeof settings, "sql_log_bin=1, gtid_domain_id=%.*s",
-             (int)strcspn(stray->author, "-"), stray->author);
-    mysql_sync_write(database, conn, settings, MYSQL_BINLOG_MARIADB_PROBE);
-}
-
 /* Errant writes that the administrator has adopted become part of the new term's history, so
  * later positions must still include their UUID. */
 int mysql_errant_promote(const struct ocf *ocf, struct mysql_conn *conn,
@@ -438,13 +395,10 @@ int mysql_errant_promote(const struct ocf *ocf, struct mysql_conn *conn,
 
     if (mysql_skipped_rebase(ocf) != 0)
         return 1;
-    if (mysql_conn_is_mariadb(conn)
-            ? !continue_domains(conn, term)
-            : term > 1 && read_baseline(ocf, &baseline) &&
-                  mysql_dialect_state(conn) && !is_own(conn, &baseline) &&
-                  has_errant(conn, &baseline) &&
-                  !mysql_dialect_mysql_mark(conn, baseline.parts[0].author,
-                                            term - 1))
+    if (!mysql_conn_is_mariadb(conn) && term > 1 &&
+        read_baseline(ocf, &baseline) && mysql_dialect_state(conn) &&
+        !is_own(conn, &baseline) && has_errant(conn, &baseline) &&
+        !mysql_dialect_mysql_mark(conn, baseline.parts[0].author, term - 1))
         return OCF_FAIL(ocf, 1, "cannot make the server read-write: %s",
                         mysql_conn_error(conn));
     if (mysql_paths_remove(ocf, MYSQL_IN_DATA, FILTERED) != 0 ||

@@ -82,12 +82,6 @@ int mysql_errant_resume(const struct ocf *ocf, struct mysql_conn *conn);
  * whichever author they claim. On failure, see mysql_conn_error. */
 int mysql_errant_stop(const struct ocf *ocf, struct mysql_conn *conn);
 
-/* On a MariaDB primary: if a domain's newest write has a standby's server_id, as from a replayed log, adds an
- * empty one. Until then every standby counts as stray, even after a copy. */
-void mysql_errant_supersede(const struct database *database,
-                            struct mysql_conn *conn,
-                            const struct position *position);
-
 /* Call before replication starts, and before a promotion. */
 int mysql_errant_follow(const struct ocf *ocf, struct mysql_conn *conn);
 int mysql_errant_promote(const struct ocf *ocf, struct mysql_conn *conn,

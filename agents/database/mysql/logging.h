@@ -42,8 +42,7 @@ bool mysql_logging_set_format(const struct ocf *ocf, struct mysql_conn *conn,
 void mysql_logging_check(struct mysql_session *session,
                          struct driver_status *status);
 
-/* Notes that replication cannot give another node the same rows. If these data become a primary's, all
- * others then need a copy. */
+/* For a primary whose rows replication cannot reproduce: its next status bars older data. */
 int mysql_logging_note_gap(const struct ocf *ocf);
 
 /* Before a promotion, and before the server gets another node's writes. */

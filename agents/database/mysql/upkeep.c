@@ -11,8 +11,8 @@
 #include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/crash_marker.h"
 #include "agents/database/mysql/errant.h"
+#include "agents/database/mysql/errant_primary.h"
 #include "agents/database/mysql/events.h"
-#include "agents/database/mysql/group.h"
 #include "agents/database/mysql/harmless.h"
 #include "agents/database/mysql/import.h"
 #include "agents/database/mysql/logging.h"
@@ -105,7 +105,7 @@ static int tend_primary(struct mysql_session *session,
     if (!held && mysql_errant_is_promoted(ocf, conn)) {
         /* An earlier version may have promoted it. */
         mysql_tail_note(ocf, conn);
-        mysql_errant_supersede(session->database, conn, &status->position);
+        mysql_errant_primary_tend(session, status);
         mysql_events_update(session->database, conn);
         mysql_backup_identify(session->database, conn);
         mysql_site_tend_primary(session->database, conn);
@@ -152,27 +152,6 @@ static void tend_replication(struct mysql_session *session,
                              status->delay_s == 0 &&
                                  mysql_param_acknowledges(ocf, database->self,
                                                           status->source));
-}
-
-/* In case stray data are adopted. Marked ones lack rows that the other nodes have. With a whole set, replay
- * goes on after an errant write, which the others would apply last. */
-static int note_unlike_others(const struct mysql_session *session,
-                              const struct driver_status *status)
-{
-    const struct database *database = session->database;
-    struct record record;
-
-    if (mysql_errant_is_marked(session->ocf))
-        return mysql_logging_note_gap(session->ocf);
-    if (!status->stray || !position_is_whole(&status->position))
-        return 0;
-    if (!mysql_group_read(database, &record))
-        return database_trouble(database, "the replica group does not answer");
-    if (record.term == 0 || position_has(&record.base, &status->position) ||
-        (!site_is_standby(&record) &&
-         strcmp(record.primary, database->self) == 0))
-        return 0;
-    return mysql_logging_note_gap(session->ocf);
 }
 
 static int tend_standby(struct mysql_session *session,
@@ -241,8 +220,6 @@ int mysql_upkeep(struct mysql_session *session, struct driver_status *status)
     if (status->writable)
         return tend_primary(session, status);
     rc = tend_standby(session, status);
-    if (rc == 0)
-        rc = note_unlike_others(session, status);
     if (rc == 0 && *status->source != '\0')
         mysql_account_restore(session->database, conn);
     return rc;

@@ -91,6 +91,26 @@ static void test_after_adoption_other_nodes_open_only_with_these_data(
     assert_int_not_equal(promoted("b"), VERDICT_GO);
 }
 
+static bool replaces_b(const char *text, const char *adopted)
+{
+    given(text);
+    assert_int_equal(override_adopt(&record, adopted, true), OVERRIDE_DONE);
+    return record_get(&record, "b")->copies > 0;
+}
+
+#define OLDER HEAD "node b 4 member,closed 4:50\n"
+#define WITH_OWN " 4 closed,apart 4:50,9:1,&1:51\n"
+
+static void test_older_nodes_cannot_repeat_a_standbys_write(void **state)
+{
+    (void)state;
+    assert_true(replaces_b(
+        OLDER "node a 4 closed 4:50\nnode c 4 closed,apart 9:51,4:50\n", "c"));
+    assert_true(replaces_b(
+        OLDER "node a 4 closed 4:50\nnode c" WITH_OWN "\nforeign c 0\n", "c"));
+    assert_false(replaces_b(OLDER "node a" WITH_OWN "\nforeign a 1\n", "a"));
+}
+
 static void test_a_stopped_primary_does_not_prevent_adoption(void **state)
 {
     (void)state;
@@ -174,6 +194,7 @@ int main(void)
             test_adoption_replaces_only_what_is_not_an_older_state),
         cmocka_unit_test(
             test_after_adoption_other_nodes_open_only_with_these_data),
+        cmocka_unit_test(test_older_nodes_cannot_repeat_a_standbys_write),
         cmocka_unit_test(test_a_stopped_primary_does_not_prevent_adoption),
         cmocka_unit_test(test_adoption_opens_a_new_database_without_all_nodes),
         cmocka_unit_test(test_a_refused_reinit_changes_nothing),
