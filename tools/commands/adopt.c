@@ -31,7 +31,8 @@ static void name_loss(const struct record_change *change,
 
     if (!position_has(base, &node->position))
         has = "It has";
-    else if (!node->final || node->position.count == 0)
+    else if (!node->final || node->position.count == 0 ||
+             change->old.unlogged || change->next.unlogged)
         has = "It may have";
     if (has != NULL)
         tree_string(findings_add(change->result, PLAN_LOSS_REPLACED,
@@ -146,6 +147,8 @@ static void plan(struct record_change *change)
     }
     switch (override_adopt(&change->next, change->node, stopped)) {
     case OVERRIDE_DONE:
+        if (tree_is(change->resource, "agent", "mysql"))
+            override_distrust_log(&change->next, &change->old);
         describe(change);
         break;
     case OVERRIDE_SERVING:

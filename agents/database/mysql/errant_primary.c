@@ -40,16 +40,7 @@ static bool continue_domains(struct mysql_conn *conn, uint64_t term)
     return false;
 }
 
-static bool has_members(const struct record *record)
-{
-    for (size_t i = 0; i < record->count; i++) {
-        if (record->nodes[i].member)
-            return true;
-    }
-    return false;
-}
-
-/* If the order of the writes is in doubt, override_adopt leaves no node that could be a member. */
+/* override_distrust_log has decided. An `unlogged` record allows no fast failover. */
 static int note_irreproducible(const struct mysql_session *session)
 {
     struct driver_status status = {.writable = false};
@@ -57,6 +48,8 @@ static int note_irreproducible(const struct mysql_session *session)
 
     if (mysql_errant_is_marked(session->ocf))
         return mysql_logging_note_gap(session->ocf);
+    if (session->database->urgent)
+        return 0;
     if (!mysql_dialect_state(session->conn))
         return mysql_session_fail(session, "cannot query the server");
     if (!mysql_dialect_position(session->conn, &status.position) ||
@@ -67,9 +60,7 @@ static int note_irreproducible(const struct mysql_session *session)
         return 0;
     if (!mysql_group_read(session->database, &record))
         return OCF_FAIL(session->ocf, 1, "the replica group does not answer");
-    return !has_members(&record) && position_has(&record.base, &status.position)
-               ? mysql_logging_note_gap(session->ocf)
-               : 0;
+    return record.unlogged ? mysql_logging_note_gap(session->ocf) : 0;
 }
 
 int mysql_errant_primary_adopt(const struct mysql_session *session,
@@ -84,29 +75,64 @@ int mysql_errant_primary_adopt(const struct mysql_session *session,
                                     "cannot make the server read-write");
 }
 
+/* Of either site. */
+static bool is_by_other_node(const struct database *database,
+                             const struct position_part *write)
+{
+    const uint64_t id = mysql_position_server_id(write);
+
+    return mysql_position_is_by_standby(write) &&
+           id != mysql_site_server_id(database) &&
+           (mysql_site_has_server_id(database, id) ||
+            (link_is_set(database->ocf) &&
+             mysql_site_has_server_id(
+                 database, MYSQL_GTID_STANDBY_ID + MYSQL_GTID_NODE(id, true))));
+}
+
+/* The copies that follow `unlogged` begin with a new base. */
+static bool is_unhandled(const struct database *database,
+                         const struct position_part *write)
+{
+    struct record record;
+
+    if (!mysql_group_read(database, &record) || record.unlogged ||
+        !record_is_primary(&record, database->self))
+        return false;
+    const struct position_part *head =
+        mysql_position_head(&record.base, write->author);
+
+    return head == NULL || write->last > head->last;
+}
+
 void mysql_errant_primary_tend(const struct mysql_session *session,
                                struct driver_status *status)
 {
-    const struct position_part *stray;
+    const struct database *database = session->database;
+    const struct position *position = &status->position;
     char settings[64];
 
-    if (!mysql_conn_is_mariadb(session->conn) ||
-        !position_is_whole(&status->position) ||
-        (stray = mysql_position_stray(&status->position)) == NULL)
+    if (!mysql_conn_is_mariadb(session->conn))
         return;
-    if (mysql_position_server_id(stray) !=
-        mysql_site_server_id(session->database)) {
+    for (size_t i = 0; i < position->count && !status->unlogged; i++) {
+        const struct position_part *write = &position->parts[i];
+
+        if (!is_by_other_node(database, write) ||
+            !is_unhandled(database, write))
+            continue;
         ocf_log(session->ocf, LOG_WARNING,
                 "the transaction %s-%" PRIu64
                 " has the server_id of a standby, which skips it: the standbys "
                 "will be rebuilt",
-                stray->author, stray->last);
+                write->author, write->last);
         status->unlogged = true;
-        if (mysql_logging_note_gap(session->ocf) != 0)
-            return;
+        mysql_logging_note_gap(session->ocf);
     }
+    const struct position_part *stray = mysql_position_stray(position);
+
+    if (stray == NULL || !position_is_whole(position))
+        return;
     snprintf(settings, sizeof settings, "sql_log_bin=1, gtid_domain_id=%.*s",
              (int)strcspn(stray->author, "-"), stray->author);
-    mysql_sync_write(session->database, session->conn, settings,
+    mysql_sync_write(database, session->conn, settings,
                      MYSQL_BINLOG_MARIADB_PROBE);
 }

@@ -36,7 +36,7 @@ driver_sources += \
 	agents/database/mysql/inventory.c agents/database/mysql/inventory.h \
 	agents/database/mysql/errant.c agents/database/mysql/errant.h \
 	agents/database/mysql/errant_log.c agents/database/mysql/errant_log.h \
-	agents/database/mysql/errant_primary.c agents/database/mysql/errant_log.h \
+	agents/database/mysql/errant_primary.c agents/database/mysql/errant_primary.h \
 	agents/database/mysql/error_log.c agents/database/mysql/error_log.h \
 	agents/database/mysql/events.c agents/database/mysql/events.h \
 	agents/database/mysql/former_replica.c agents/database/mysql/former_replica.h \

@@ -20,15 +20,6 @@ static bool is_older(const struct record_node *node,
            position_has(base, &node->position);
 }
 
-/* Whether replication may give older nodes its position, but other rows. A stray standby may have skipped writes.
- * One with a whole set may have gone on replaying after a write of its own, which the others would apply last. */
-static bool is_irreproducible(const struct record *record,
-                              const struct record_node *node)
-{
-    return node->diverged && strcmp(record->primary, node->name) != 0 &&
-           (!node->foreign || position_is_whole(&node->position));
-}
-
 enum override_result override_adopt(struct record *record, const char *node,
                                     bool stopped)
 {
@@ -43,9 +34,6 @@ enum override_result override_adopt(struct record *record, const char *node,
             ? own->copies > 0 && !own->empty
             : strcmp(own->position.parts[0].author, RECORD_RESTORING) == 0)
         return OVERRIDE_NO_DATA;
-    const bool replaces_all =
-        record->unlogged || is_irreproducible(record, own);
-
     /* A standby site that has never followed may be an earlier one that has lost its record. */
     if (record->site.epoch == 0 && site_is_standby(record))
         record->site = (struct record_site){.role = SITE_UNSURE};
@@ -60,7 +48,7 @@ enum override_result override_adopt(struct record *record, const char *node,
     for (size_t i = 0; i < record->count; i++) {
         struct record_node *each = &record->nodes[i];
         bool replaced = each != own && !each->empty &&
-                        (replaces_all || !is_older(each, &record->base));
+                        (old.unlogged || !is_older(each, &record->base));
 
         each->member = each->next = each->truncated = each->unconfirmed = false;
         each->foreign = each->contests = false;
@@ -72,6 +60,25 @@ enum override_result override_adopt(struct record *record, const char *node,
     own->term = record->term;
     state_assert(&old, record, STATE_ON_ADOPT, node);
     return OVERRIDE_DONE;
+}
+
+void override_distrust_log(struct record *record, const struct record *old)
+{
+    const struct record_node *own = record_get(old, record->primary);
+
+    /* Without a whole set, replay stops at a foreign write. */
+    if (!own->diverged || own->empty || strcmp(old->primary, own->name) == 0 ||
+        (own->foreign && !position_is_whole(&own->position)))
+        return;
+    record->unlogged = true;
+    for (size_t i = 0; i < record->count; i++) {
+        struct record_node *each = &record->nodes[i];
+
+        if (!each->empty && strcmp(each->name, own->name) != 0) {
+            each->diverged = true;
+            each->copies = record->term;
+        }
+    }
 }
 
 static bool has_source(const struct record *record,

@@ -27,6 +27,11 @@ enum override_result {
 enum override_result override_adopt(struct record *record, const char *node,
                                     bool stopped);
 
+/* After override_adopt, for servers that replicate rows. A diverged standby may have skipped writes, or have gone
+ * on replaying after one of its own, which older nodes would apply last. They would get its position with other
+ * rows, so they are replaced, and the record is `unlogged`. */
+void override_distrust_log(struct record *record, const struct record *old);
+
 /* The data of `node` are replaced by a copy, whatever they are. */
 enum override_result override_reinit(struct record *record, const char *node);
 

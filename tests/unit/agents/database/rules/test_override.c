@@ -93,9 +93,15 @@ static void test_after_adoption_other_nodes_open_only_with_these_data(
 
 static bool replaces_b(const char *text, const char *adopted)
 {
+    static struct record old;
+
     given(text);
+    old = record;
     assert_int_equal(override_adopt(&record, adopted, true), OVERRIDE_DONE);
-    return record_get(&record, "b")->copies > 0;
+    override_distrust_log(&record, &old);
+    assert_int_equal(record.unlogged, record_get(&record, "b")->copies > 0);
+    assert_int_equal(promoted(adopted), VERDICT_GO);
+    return record.unlogged;
 }
 
 #define OLDER HEAD "node b 4 member,closed 4:50\n"
