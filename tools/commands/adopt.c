@@ -121,6 +121,9 @@ static void describe(const struct record_change *change)
         change->old.site.role == SITE_UNSURE)
         findings_add(change->result, PLAN_SITE_FOLLOWS, change->name,
                      change->name);
+    if (change->next.unlogged)
+        findings_add(change->result, PLAN_ONLY_NODE, change->name,
+                     change->node);
     if (own->unverified || own->truncated || own->had.count > 0)
         findings_add(change->result, PLAN_INCOMPLETE, change->name,
                      change->node);

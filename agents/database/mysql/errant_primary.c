@@ -40,7 +40,7 @@ static bool continue_domains(struct mysql_conn *conn, uint64_t term)
     return false;
 }
 
-/* override_distrust_log has decided. An `unlogged` record allows no fast failover. */
+/* override_distrust_log has decided. A fast failover must go on while the group is silent. */
 static int note_irreproducible(const struct mysql_session *session)
 {
     struct driver_status status = {.writable = false};
@@ -48,8 +48,6 @@ static int note_irreproducible(const struct mysql_session *session)
 
     if (mysql_errant_is_marked(session->ocf))
         return mysql_logging_note_gap(session->ocf);
-    if (session->database->urgent)
-        return 0;
     if (!mysql_dialect_state(session->conn))
         return mysql_session_fail(session, "cannot query the server");
     if (!mysql_dialect_position(session->conn, &status.position) ||
@@ -59,7 +57,10 @@ static int note_irreproducible(const struct mysql_session *session)
     if (!status.stray && !status.foreign)
         return 0;
     if (!mysql_group_read(session->database, &record))
-        return OCF_FAIL(session->ocf, 1, "the replica group does not answer");
+        return session->database->urgent
+                   ? 0
+                   : OCF_FAIL(session->ocf, 1,
+                              "the replica group does not answer");
     return record.unlogged ? mysql_logging_note_gap(session->ocf) : 0;
 }
 

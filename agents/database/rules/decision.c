@@ -634,6 +634,19 @@ static bool has_backlog_beyond(const struct record *record,
     return false;
 }
 
+/* Until it has opened, an adopted standby still reports its unapplied relay log. */
+static bool is_as_adopted(const struct record *record,
+                          const struct record_node *own)
+{
+    for (size_t i = 0; i < record->count; i++) {
+        if (record->nodes[i].member)
+            return false;
+    }
+    return !own->diverged && !own->empty && !own->unverified &&
+           own->had.count == 0 &&
+           position_compare(&own->position, &record->base) == POSITION_SAME;
+}
+
 void decision_promote(const struct record *record, const char *self,
                       const struct decision_policy *policy,
                       struct decision *decision)
@@ -663,7 +676,7 @@ void decision_promote(const struct record *record, const char *self,
         return;
     if (record->unlogged) {
         if (strcmp(record->primary, self) == 0 && own->copies == 0 &&
-            needed_by_primary(record) != NULL)
+            (needed_by_primary(record) != NULL || is_as_adopted(record, own)))
             begin_term(record, self, policy, decision);
         else
             decision_explain_unlogged(record->primary, policy, decision);

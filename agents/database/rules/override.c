@@ -62,13 +62,21 @@ enum override_result override_adopt(struct record *record, const char *node,
     return OVERRIDE_DONE;
 }
 
+/* Without a whole set, replay stops at a foreign write. */
+static bool is_irreproducible(const struct record *record,
+                              const struct record_node *node)
+{
+    if (strcmp(record->primary, node->name) == 0)
+        return record->unlogged;
+    return node->diverged && !record_is_in_doubt(record, node) &&
+           (!node->foreign || position_is_whole(&node->position));
+}
+
 void override_distrust_log(struct record *record, const struct record *old)
 {
     const struct record_node *own = record_get(old, record->primary);
 
-    /* Without a whole set, replay stops at a foreign write. */
-    if (!own->diverged || own->empty || strcmp(old->primary, own->name) == 0 ||
-        (own->foreign && !position_is_whole(&own->position)))
+    if (own->empty || !is_irreproducible(old, own))
         return;
     record->unlogged = true;
     for (size_t i = 0; i < record->count; i++) {

@@ -189,6 +189,9 @@ void site_report_update(struct site_report *report, const struct record *record)
 /* Only an open primary has a lease. And no commit waits at a standby site. */
 static void set_role(struct record *record, enum site_role role)
 {
+    /* From an adoption that never opened: a relay would not clear it. */
+    if (record->site.role == SITE_TAKING && role == SITE_STANDBY)
+        record->unlogged = false;
     record->site.role = role;
     record->site.until.count = 0;
     if (role != SITE_ACTIVE && !record->ending)

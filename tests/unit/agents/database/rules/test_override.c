@@ -117,6 +117,22 @@ static void test_older_nodes_cannot_repeat_a_standbys_write(void **state)
     assert_false(replaces_b(OLDER "node a" WITH_OWN "\nforeign a 1\n", "a"));
 }
 
+static void test_an_adopted_standby_outlasts_a_failed_promotion(void **state)
+{
+    static struct decision decision;
+    static const char text[] =
+        "format 1\nterm 6\nprimary c\nbase 9:51,4:50\nnode b 4 closed,apart "
+        "4:50\ncopies b 6\nnode c 6 closed 9:51,4:50\n\nunlogged 6\n";
+
+    (void)state;
+    assert_true(replaces_b(text, "c"));
+    given(text);
+    record_find(&record, "c")->truncated = true;
+    decision_promote(&record, "c", &(struct decision_policy){.acks = 1},
+                     &decision);
+    assert_int_equal(decision.verdict, VERDICT_GO);
+}
+
 static void test_a_stopped_primary_does_not_prevent_adoption(void **state)
 {
     (void)state;
@@ -201,6 +217,7 @@ int main(void)
         cmocka_unit_test(
             test_after_adoption_other_nodes_open_only_with_these_data),
         cmocka_unit_test(test_older_nodes_cannot_repeat_a_standbys_write),
+        cmocka_unit_test(test_an_adopted_standby_outlasts_a_failed_promotion),
         cmocka_unit_test(test_a_stopped_primary_does_not_prevent_adoption),
         cmocka_unit_test(test_adoption_opens_a_new_database_without_all_nodes),
         cmocka_unit_test(test_a_refused_reinit_changes_nothing),
