@@ -40,8 +40,20 @@ static bool is_unprobed_primary(const struct place *at)
            cluster_is_unprobed(group->resource, at->node);
 }
 
-/* After a reload or a cleanup, Pacemaker lists the primary as unpromoted until its next monitor.
- * It also does while it confirms a successor, which has a lease, but may not have reported yet. */
+/* A successor has a lease, but may not have reported yet. In maintenance mode, no node reports. */
+static bool is_open(const struct place *at)
+{
+    const struct record *record = &at->view->record;
+    const struct group *group = at->view->group;
+
+    if (at->health.term == record->term)
+        return at->health.state == HEALTH_PRIMARY;
+    return record_is_leased(record) ||
+           !cluster_is_managed_on(group->cluster, group->resource, at->node);
+}
+
+/* After a reload or a cleanup, Pacemaker lists the primary as unpromoted until its next monitor, and again
+ * when maintenance mode cancels that monitor. It also does while it confirms a successor. */
 static void take_forgotten_primary(struct view *view)
 {
     const struct record *record = &view->record;
@@ -52,8 +64,7 @@ static void take_forgotten_primary(struct view *view)
         const struct place at = view_place(view, member, member_at);
 
         if (view_runs(view, member) && record_is_primary(record, at.node) &&
-            (at.health.term == record->term ? at.health.state == HEALTH_PRIMARY
-                                            : record_is_leased(record)))
+            is_open(&at))
             tree_flag(member, "serves", true);
         else if (*reports_text(view->reply, member_at, REPORTS_STALL) == '\0' &&
                  is_unprobed_primary(&at))
