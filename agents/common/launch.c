@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <poll.h>
 #include <pwd.h>
 #include <signal.h>
@@ -38,14 +39,25 @@ static void set_environment(uid_t uid)
     const struct passwd *user = getpwuid(uid);
 
     clearenv();
-    setenv("PATH",
-           "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", 1);
+    setenv("PATH", LAUNCH_PATH, 1);
     setenv("LC_ALL", "C.UTF-8", 1);
     if (user == NULL)
         return;
     setenv("USER", user->pw_name, 1);
     setenv("LOGNAME", user->pw_name, 1);
     setenv("HOME", user->pw_dir, 1);
+}
+
+bool launch_is_installed(const char *name)
+{
+    char directories[] = LAUNCH_PATH, path[PATH_MAX];
+
+    for (char *rest = directories; rest != NULL;) {
+        snprintf(path, sizeof path, "%s/%s", strsep(&rest, ":"), name);
+        if (access(path, X_OK) == 0)
+            return true;
+    }
+    return false;
 }
 
 bool launch_become_user(uid_t uid)

@@ -21,6 +21,10 @@
 
 enum { LAUNCH_LINE_MAX = 256 };
 
+/* The PATH of what runs as another user, here and under hotwarm-program. */
+#define LAUNCH_PATH                                                            \
+    "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
 struct launch {
     pid_t pid;
     int errors; /* the pipe; -1: not open */
@@ -63,6 +67,9 @@ bool launch_become_user(uid_t uid);
 
 /* launch_run in the same way. */
 int launch_run_as(const struct ocf *ocf, char *const *argv, uid_t uid);
+
+/* Whether LAUNCH_PATH has a program of that name. */
+bool launch_is_installed(const char *name);
 
 /* Starts the agents' binary with the argument `name`, and does not wait for it. */
 void launch_self(const char *name);

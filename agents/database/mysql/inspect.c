@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/common/launch.h"
 #include "agents/database/mysql/accepted.h"
 #include "agents/database/mysql/account.h"
 #include "agents/database/mysql/compare.h"
@@ -389,6 +390,24 @@ static bool check_outside(const struct check *check)
                "'/%.ibd' AND INSTR(path, @@datadir)<>1 LIMIT 3");
 }
 
+/* Those that hotwarm-mariadb-copy runs, as the donor or as the receiver. */
+static bool check_copy(const struct check *check)
+{
+    static const char *const programs[] = {"mariabackup", "mbstream",
+                                           "mariadb"};
+
+    for (size_t i = 0; i < sizeof programs / sizeof programs[0]; i++) {
+        if (!launch_is_installed(programs[i])) {
+            inspection_fail(check->inspection, check->row,
+                            "a full copy needs the program %s, which is not "
+                            "in %s",
+                            programs[i], LAUNCH_PATH);
+            break;
+        }
+    }
+    return true;
+}
+
 static bool check_certificate(const struct check *check)
 {
     if (!mysql_conn_exec(check->conn,
@@ -440,6 +459,7 @@ static const struct {
               {PRECONDITION_MYSQL_EXPIRY, ANY, check_expiry},
               {PRECONDITION_MYSQL_DURABILITY, ANY, check_durability},
               {PRECONDITION_MYSQL_SOURCE, WRITABLE, check_source},
+              {PRECONDITION_MYSQL_COPY, MARIADB, check_copy},
               {PRECONDITION_CONNECTIONS, ANY, check_connections},
               {PRECONDITION_CERTIFICATE, ANY, check_certificate},
               {PRECONDITION_CONFIGURATION, ANY, check_configuration},
