@@ -62,11 +62,12 @@ enum override_result override_adopt(struct record *record, const char *node,
     return OVERRIDE_DONE;
 }
 
-/* Without a whole set, replay stops at a foreign write. */
+/* A relay replays like any standby. Without a whole set, replay stops at a foreign write. */
 static bool is_irreproducible(const struct record *record,
                               const struct record_node *node)
 {
-    if (strcmp(record->primary, node->name) == 0)
+    if (strcmp(record->primary, node->name) == 0 &&
+        (record->unlogged || !site_is_standby(record)))
         return record->unlogged;
     return node->diverged && !record_is_in_doubt(record, node) &&
            (!node->foreign || position_is_whole(&node->position));

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "agents/database/rules/decision.h"
+#include "agents/database/rules/site.h"
 #include "tests/unit/unit.h"
 
 #define HEAD "format 1\nterm 4\nprimary a\nacks 1\nbase 3:10\n"
@@ -133,6 +134,60 @@ static void test_an_adopted_standby_outlasts_a_failed_promotion(void **state)
     assert_int_equal(decision.verdict, VERDICT_GO);
 }
 
+static void adopt_at_site(enum site_role role, const char *text,
+                          const char *adopted)
+{
+    static struct record old;
+
+    given(text);
+    record.site = (struct record_site){.role = role, .epoch = 2};
+    old = record;
+    assert_int_equal(override_adopt(&record, adopted, true), OVERRIDE_DONE);
+    override_distrust_log(&record, &old);
+}
+
+static void test_a_relay_that_was_written_to_counts_as_a_standby(void **state)
+{
+    (void)state;
+    adopt_at_site(SITE_TAKING, OLDER "node a 4 closed,apart 9:51,4:50\n", "a");
+    assert_true(record.unlogged);
+    assert_int_not_equal(record_get(&record, "b")->copies, 0);
+    adopt_at_site(SITE_TAKING, OLDER "node a 4 closed 4:50\n", "a");
+    assert_false(record.unlogged);
+    assert_int_equal(record_get(&record, "b")->copies, 0);
+}
+
+static void test_a_site_that_follows_forgets_an_unopened_adoption(void **state)
+{
+    (void)state;
+    adopt_at_site(
+        SITE_DEPOSED,
+        OLDER "node a 4 closed 4:50\nnode c 4 closed,apart 9:51,4:50\n", "c");
+    assert_true(record.unlogged);
+    assert_int_equal(site_order(&record, SITE_ORDER_FOLLOW, NULL, 0),
+                     SITE_DONE);
+    assert_false(record.unlogged);
+    assert_int_not_equal(record_get(&record, "b")->copies, 0);
+
+    /* After a filter, no copies have been ordered yet. */
+    given(CLOSED "\nunlogged 4\n");
+    record.site = (struct record_site){.role = SITE_DEPOSED, .epoch = 2};
+    assert_int_equal(site_order(&record, SITE_ORDER_FOLLOW, NULL, 0),
+                     SITE_DONE);
+    assert_true(record.unlogged);
+}
+
+static void test_a_kept_trial_keeps_its_adoption(void **state)
+{
+    (void)state;
+    adopt_at_site(
+        SITE_TRIAL,
+        OLDER "node a 4 closed 4:50\nnode c 4 closed,apart 9:51,4:50\n", "c");
+    assert_int_equal(site_order(&record, SITE_ORDER_PROMOTE, NULL, 0),
+                     SITE_DONE);
+    assert_true(record.unlogged);
+}
+
 static void test_a_stopped_primary_does_not_prevent_adoption(void **state)
 {
     (void)state;
@@ -218,6 +273,9 @@ int main(void)
             test_after_adoption_other_nodes_open_only_with_these_data),
         cmocka_unit_test(test_older_nodes_cannot_repeat_a_standbys_write),
         cmocka_unit_test(test_an_adopted_standby_outlasts_a_failed_promotion),
+        cmocka_unit_test(test_a_relay_that_was_written_to_counts_as_a_standby),
+        cmocka_unit_test(test_a_site_that_follows_forgets_an_unopened_adoption),
+        cmocka_unit_test(test_a_kept_trial_keeps_its_adoption),
         cmocka_unit_test(test_a_stopped_primary_does_not_prevent_adoption),
         cmocka_unit_test(test_adoption_opens_a_new_database_without_all_nodes),
         cmocka_unit_test(test_a_refused_reinit_changes_nothing),
