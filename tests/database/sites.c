@@ -342,15 +342,39 @@ static void await_trial(struct site *site)
     model_breaks("a trial takes no writes");
 }
 
+/* Clients count on its writes from now on. The two nodes that have the last ones may fail at once. */
+static void keep_trial(struct site *site)
+{
+    struct site_node *primary = model_promoted(site);
+    struct site_node *pair[] = {
+        primary,
+        &site->nodes[(size_t)(primary - site->nodes + 1) % site->count]};
+    const bool fail = model_chance(2) == 0;
+
+    memset(world.tried, 0, sizeof world.tried);
+    world.told = 0;
+    for (unsigned i = 0; i < 6; i++)
+        site_servers_work(pair[i % 2]);
+    model_order(site, SITE_ORDER_PROMOTE, NULL);
+    for (unsigned i = 0; i < 2 && fail; i++) {
+        model_end_server(pair[i], true);
+        pair[i]->busy = pair[i]->offline = true;
+    }
+    run_steps();
+    for (unsigned i = 0; i < 2; i++)
+        pair[i]->busy = pair[i]->offline = false;
+}
+
 /* The active site is lost during the trial, or before it could undo that. */
 static void lose_in_trial(struct site *active, struct site *site)
 {
     model_turn_off(active);
     active->given_up = true;
-    if (model_chance(2) == 0)
-        model_order(site, SITE_ORDER_DISCARD, NULL);
-    else
-        memset(world.tried, 0, sizeof world.tried);
+    if (model_chance(2) == 0 && world.broken == NULL) {
+        keep_trial(site);
+        return;
+    }
+    model_order(site, SITE_ORDER_DISCARD, NULL);
     for (unsigned i = model_chance(2) * FAULT_STEPS; i > 0; i--)
         model_step();
     model_order(site, SITE_ORDER_PROMOTE, NULL);

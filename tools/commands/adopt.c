@@ -144,7 +144,7 @@ static void plan(struct record_change *change)
 
     if (change->old.site.epoch > 0 && !site_may_open(&change->old) &&
         change->old.site.role != SITE_UNSURE &&
-        change->old.site.role != SITE_TAKING) {
+        site_reported_role(&change->old) != SITE_TAKING) {
         findings_add(change->result, PLAN_SITE, change->name);
         return;
     }

@@ -83,7 +83,8 @@ static bool needs_acks(const struct view *view)
 static bool is_closed(const struct record *record)
 {
     return !site_may_open(record) && !site_is_standby(record) &&
-           record->site.role != SITE_CLOSING;
+           record->site.role != SITE_CLOSING &&
+           record->site.role != SITE_KEEPING;
 }
 
 /* ---- one node ---- */

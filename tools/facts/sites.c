@@ -136,7 +136,7 @@ void sites_judge(struct sites *sites, const json_t *resource,
                       age_ms(&sites->own) < recent_ms(resource);
     sites->heard = site_report_parse(other, &sites->other) &&
                    age_ms(&sites->other) < recent_ms(resource);
-    if (sites->own.role != record->site.role)
+    if (sites->own.role != site_reported_role(record))
         sites->own.why[0] = '\0';
     site_report_update(&sites->own, record);
     find_trouble(sites, tree_get_text(resource, "name"));

@@ -190,7 +190,7 @@ static int watch(struct run *run)
 
     for (uint64_t said_ms = 0;; poll(NULL, 0, POLL_MS)) {
         bool known = look(run);
-        enum site_role role = run->plan.record.site.role;
+        enum site_role role = site_reported_role(&run->plan.record);
         uint64_t after_ms = ocf_now_ms() - began_ms;
         const char *text = known ? progress(run) : run->store.why;
 

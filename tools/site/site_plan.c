@@ -156,7 +156,7 @@ bool site_plan_make(const struct site_plan *plan, json_t *result)
         findings_add(result, SITES_NO_NODES, group->name, group->name);
     else if (answer == SITE_REFUSED)
         findings_add(result, SITES_WRONG_ROLE, group->name,
-                     choices[site->role]);
+                     choices[site_reported_role(&plan->record)]);
     else if (answer == SITE_ALREADY)
         return false;
     else if (!cluster_is_managed(group->cluster, group->resource))

@@ -46,7 +46,7 @@ int failover_read_record(struct failover *failover, struct record *record)
     failover->out.relays = site_is_standby(record);
     failover->out.in_trial = record->site.role == SITE_TRIAL;
     if (!site_may_open(record) && record->site.role != SITE_CLOSING &&
-        record->site.role != SITE_TAKING)
+        site_reported_role(record) != SITE_TAKING)
         note_informed(failover);
     if (failover->driver->note_site != NULL && failover->driver_context != NULL)
         failover->driver->note_site(failover->driver_context, &record->site);
@@ -175,7 +175,7 @@ static void publish_site(struct failover *failover, const struct record *record)
     const struct record_node *node = record_get(record, failover->self);
     bool works = failover->out.state == HEALTH_PRIMARY &&
                  record_is_primary(record, failover->self);
-    struct site_report old, own = {.role = record->site.role,
+    struct site_report old, own = {.role = site_reported_role(record),
                                    .term = record->term,
                                    .position = *record_noted(record),
                                    .lag = {-1, -1, -1}};

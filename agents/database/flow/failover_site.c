@@ -497,8 +497,7 @@ static enum failover_result take(struct failover *failover)
         return result;
     if (failover_read_view(failover, &view) != 0)
         return FAILOVER_UNKNOWN;
-    if ((view.record.site.role != SITE_TAKING &&
-         view.record.site.role != SITE_TRYING) ||
+    if (!site_is_opening(view.record.site.role) ||
         !leads(failover, &view.record))
         return FAILOVER_AGAIN;
     data = failover_data_of(&status);
@@ -646,6 +645,7 @@ static enum failover_result advance(struct failover *failover,
         return relay(failover);
     case SITE_TAKING:
     case SITE_TRYING:
+    case SITE_KEEPING:
         return take(failover);
     case SITE_CLOSING:
         if (!defers_move(failover))

@@ -191,8 +191,7 @@ static bool is_due(struct action *action, bool moves)
         strcmp(record.primary, action->self) != 0)
         return false;
     if (record.site.role != SITE_DEPOSED)
-        return record.site.role == SITE_TAKING ||
-               record.site.role == SITE_TRYING ||
+        return site_is_opening(record.site.role) ||
                (moves && record.site.role == SITE_CLOSING);
     load(action, false, &own);
     return own.role != SITE_DEPOSED;

@@ -11,7 +11,7 @@
 
 static const char *const roles[SITE_ROLES] = {
     "none",   "active", "closing", "offered", "recalling", "standby",
-    "taking", "unsure", "deposed", "trying",  "trial"};
+    "taking", "unsure", "deposed", "trying",  "trial",     "keeping"};
 
 static const struct {
     const char *word;
@@ -436,7 +436,8 @@ static void print_appendix(const struct record *record, struct buf *text)
 static int format_of(const struct record *record)
 {
     const struct record_site *site = &record->site;
-    bool trial = site->role == SITE_TRYING || site->role == SITE_TRIAL;
+    bool trial = site->role == SITE_TRYING || site->role == SITE_TRIAL ||
+                 site->role == SITE_KEEPING;
 
     for (size_t i = 0; site->discarded > 0 && i < record->count; i++) {
         const struct record_node *node = &record->nodes[i];

@@ -122,6 +122,7 @@ enum site_role {
     SITE_DEPOSED, /* the other site was promoted without an offer */
     SITE_TRYING,  /* a standby site that is about to open for a trial */
     SITE_TRIAL,   /* it takes writes that will be discarded */
+    SITE_KEEPING, /* a trial that opens as the active site in its next term */
     SITE_ROLES
 };
 

@@ -19,6 +19,16 @@ bool site_is_trial(enum site_role role)
     return role == SITE_TRYING || role == SITE_TRIAL;
 }
 
+bool site_is_opening(enum site_role role)
+{
+    return role == SITE_TAKING || role == SITE_TRYING || role == SITE_KEEPING;
+}
+
+enum site_role site_reported_role(const struct record *record)
+{
+    return record->site.role == SITE_KEEPING ? SITE_TAKING : record->site.role;
+}
+
 bool site_has_trial_writes(const struct record *record, uint64_t term,
                            const struct position *position)
 {
@@ -166,16 +176,16 @@ void site_report_print(const struct site_report *report,
 void site_report_update(struct site_report *report, const struct record *record)
 {
     const struct record_site *site = &record->site;
+    const enum site_role role = site_reported_role(record);
     bool current = report->term == record->term &&
                    strcmp(report->node, record->primary) == 0;
 
-    if (!current || site->role == SITE_OFFERED)
+    if (!current || role == SITE_OFFERED)
         report->position = *record_noted(record);
-    if (!current ||
-        (report->role != site->role && site->role != SITE_CLOSING) ||
+    if (!current || (report->role != role && role != SITE_CLOSING) ||
         !record_is_primary(record, report->node))
         report->sound = false;
-    report->role = site->role;
+    report->role = role;
     report->pair = site->pair;
     report->side = site->side;
     report->epoch = site->epoch;
@@ -201,8 +211,8 @@ static bool keeps_other_data(const struct record *record)
 /* Only an open primary has a lease. And no commit waits at a standby site. */
 static void set_role(struct record *record, enum site_role role)
 {
-    /* From an adoption that never opened: a relay would not clear it. A trial that is kept still opens. */
-    if (role == SITE_STANDBY && record->site.role != SITE_TRIAL &&
+    /* From an adoption that never opened: a relay would not clear it. */
+    if (role == SITE_STANDBY &&
         (record->site.role == SITE_TAKING || !keeps_other_data(record)))
         record->unlogged = false;
     record->site.role = role;
@@ -243,7 +253,8 @@ enum site_answer site_order(struct record *record, enum site_order order,
                                 [SITE_STANDBY] = SITE_TAKING,
                                 [SITE_TAKING] = SITE_TAKING,
                                 [SITE_TRYING] = SITE_TAKING,
-                                [SITE_TRIAL] = SITE_TAKING,
+                                [SITE_TRIAL] = SITE_KEEPING,
+                                [SITE_KEEPING] = SITE_KEEPING,
                                 [SITE_OFFERED] = SITE_ACTIVE,
                                 [SITE_RECALLING] = SITE_ACTIVE,
                                 [SITE_DEPOSED] = SITE_ACTIVE},
@@ -266,8 +277,6 @@ enum site_answer site_order(struct record *record, enum site_order order,
         return SITE_ALREADY;
     if (site->role == SITE_TRIAL && order == SITE_ORDER_DISCARD)
         discard(record);
-    if (site->role == SITE_TRIAL)
-        set_role(record, SITE_STANDBY);
     set_role(record, role);
     if (order != SITE_ORDER_PROMOTE)
         return SITE_DONE;
@@ -275,7 +284,7 @@ enum site_answer site_order(struct record *record, enum site_order order,
         site->epoch = now_ms / 1000;
     site->epoch += site->epoch % 2 == site->side ? 2 : 1;
     site->move = 0;
-    if (role == SITE_TAKING)
+    if (site_is_opening(role))
         site->skipped += UNHEARD_TERMS;
     if (role == SITE_TAKING && until != NULL)
         site->until = *until;

@@ -19,9 +19,11 @@
  *   which gets it back by a promotion.
  *
  *      a trial     STANDBY -> TRYING -> TRIAL -> STANDBY
+ *                                          '---> KEEPING -> ACTIVE
  *
  *   A trial has the rules of an active site, but keeps its epoch. The other site hears of a standby site that does
  *   not follow, and gives up each offer. When the trial is discarded, every node with one of its writes has diverged.
+ *   When it is promoted, its writes count as acknowledged, so it never has the rules of a standby site again.
  *
  *   A new record that finds data may have replaced that of a standby site. So it begins as UNSURE.
  *
@@ -102,6 +104,12 @@ bool site_is_forced(const struct record *record);
 /* TRYING or TRIAL. */
 bool site_is_trial(enum site_role role);
 
+/* TAKING, TRYING or KEEPING: site_take ends these. */
+bool site_is_opening(enum site_role role);
+
+/* The role in reports and in the status, where KEEPING is TAKING. */
+enum site_role site_reported_role(const struct record *record);
+
 /* Whether data from that term, or an earlier one, have writes of a discarded trial. */
 bool site_has_trial_writes(const struct record *record, uint64_t term,
                            const struct position *position);
@@ -164,7 +172,7 @@ bool site_has_more(const struct record *record, const struct record_node *node,
 /* Begins a term with the relay `self`, which has reported its position. */
 void site_begin_relay(struct record *record, const char *self);
 
-/* Of a TAKING or TRYING site, whose relay is isolated at `position`: begins the term in which it is the primary.
+/* Of an opening site, whose promoted node is isolated at `position`: begins the term in which that takes writes.
  * Members stay, unless they are `gone`. False: it lacks writes, and *record is as before. */
 bool site_take(struct record *record, const struct position *position,
                const bool gone[RECORD_NODES]);
