@@ -302,6 +302,23 @@ static void copy_beside_offline(struct site *site)
     standby->busy = standby->offline = false;
 }
 
+/* The site was deposed while its primary had writes that no log brings. Its standbys may have copied them. */
+static void replace_unlogged(struct site *site)
+{
+    struct record *record = &site->record;
+
+    record->unlogged = true;
+    record_find(record, record->primary)->copies = record->term;
+    site->copies = 0;
+    for (int i = 0; i < WELL_STEPS && site->copies < site->count; i++)
+        model_step();
+    if (site->copies < site->count)
+        model_breaks("a standby keeps data that no log continues");
+    become_well();
+    if (record->unlogged)
+        model_breaks("a site needs more copies when it next opens");
+}
+
 /* The standby site's replica group is created again during a cut, with or without a restart of its
  * servers. The administrator types what the status says about the data. */
 static void lose_record(struct site *site)
@@ -462,6 +479,8 @@ static void run_seed(uint64_t seed)
         active = drill(active);
     if (seed % 8 == 5 && world.broken == NULL)
         restore_offer(site_servers_other(active));
+    if (seed % 8 == 5 && world.broken == NULL)
+        replace_unlogged(site_servers_other(become_well()));
     if (seed % 8 == 4 && world.broken == NULL)
         active = move_to_stray(active);
     if (world.broken == NULL && site_servers_other(active)->count == NODES)

@@ -215,13 +215,40 @@ static void explain_source(const struct site_report *other,
                  : "it has not reported that it takes writes");
 }
 
+/* A copy from the other site has replaced the data that no log continues. But the other nodes may have
+ * copied those. Returns as a store does. */
+static int end_unlogged(struct failover *failover)
+{
+    struct record old, record;
+    int rc;
+
+    do {
+        if (failover_read_record(failover, &old) != 0)
+            return 1;
+        const struct record_node *own = record_get(&old, failover->self);
+
+        if (!old.unlogged || !site_is_standby(&old) ||
+            strcmp(old.primary, failover->self) != 0 ||
+            state_of(&old, own) != STATE_REPORTED)
+            return 0;
+        record = old;
+        decision_rebase(&record, &own->position);
+        rc = failover_write_record(failover, STATE_ON_REBASE, &old, &record);
+    } while (rc == EAGAIN);
+    return rc;
+}
+
 /* FAILOVER_AGAIN: the copy is complete, and reported. */
 static enum failover_result copy(struct failover *failover)
 {
     const struct decision decision = {
         .node = SITE_NODE, .why = "this node cannot follow " SITE_NODE " yet"};
+    const enum failover_result result =
+        failover_copy_receive(failover, &decision);
 
-    return failover_again(failover_copy_receive(failover, &decision));
+    return failover_again(result == FAILOVER_DONE
+                              ? failover_write_result(end_unlogged(failover))
+                              : result);
 }
 
 /* A node that cannot get what another one here has gives way to that. True: *result is set. */

@@ -196,25 +196,9 @@ void site_report_update(struct site_report *report, const struct record *record)
 
 /* --- changes of the role --- */
 
-static bool keeps_other_data(const struct record *record)
-{
-    for (size_t i = 0; i < record->count; i++) {
-        const struct record_node *node = &record->nodes[i];
-
-        if (!node->empty && node->copies == 0 &&
-            strcmp(node->name, record->primary) != 0)
-            return true;
-    }
-    return false;
-}
-
 /* Only an open primary has a lease. And no commit waits at a standby site. */
 static void set_role(struct record *record, enum site_role role)
 {
-    /* From an adoption that never opened: a relay would not clear it. */
-    if (role == SITE_STANDBY &&
-        (record->site.role == SITE_TAKING || !keeps_other_data(record)))
-        record->unlogged = false;
     record->site.role = role;
     record->site.until.count = 0;
     if (role != SITE_ACTIVE && !record->ending)

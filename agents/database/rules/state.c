@@ -149,7 +149,8 @@ static const struct transition {
     {STATE_ON_MEMBERS, OTHER, DIVERGED, REPORTED,
      "It had missed a move, and the primary has all of its writes."},
     {STATE_ON_REBASE, OTHER, ANY & ~(NEW | PRIMARY | FOREIGN), COPYING,
-     "The primary's log was filtered or reset, and is whole again."},
+     "The primary's log was filtered or reset, and is whole again; or the "
+     "other site has replaced its data."},
     {STATE_ON_ADOPT, SELF, ANY & ~(NEW | PRIMARY | STANDBY), REPORTED | EMPTY,
      "`hotwarm adopt` has declared its data to be the database."},
     {STATE_ON_ADOPT, OTHER, ANY & ~NEW, DETACHED | COPYING,

@@ -157,22 +157,16 @@ static void test_a_relay_that_was_written_to_counts_as_a_standby(void **state)
     assert_int_equal(record_get(&record, "b")->copies, 0);
 }
 
-static void test_a_site_that_follows_forgets_an_unopened_adoption(void **state)
+/* It may be promoted again before its relay has been copied. */
+static void test_a_site_that_follows_keeps_an_unopened_adoption(void **state)
 {
     (void)state;
     adopt_at_site(
         SITE_DEPOSED,
         OLDER "node a 4 closed 4:50\nnode c 4 closed,apart 9:51,4:50\n", "c");
-    assert_true(record.unlogged);
     assert_int_equal(site_order(&record, SITE_ORDER_FOLLOW, NULL, 0),
                      SITE_DONE);
-    assert_false(record.unlogged);
-    assert_int_not_equal(record_get(&record, "b")->copies, 0);
-
-    /* After a filter, no copies have been ordered yet. */
-    given(CLOSED "\nunlogged 4\n");
-    record.site = (struct record_site){.role = SITE_DEPOSED, .epoch = 2};
-    assert_int_equal(site_order(&record, SITE_ORDER_FOLLOW, NULL, 0),
+    assert_int_equal(site_order(&record, SITE_ORDER_PROMOTE, NULL, 0),
                      SITE_DONE);
     assert_true(record.unlogged);
 }
@@ -274,7 +268,7 @@ int main(void)
         cmocka_unit_test(test_older_nodes_cannot_repeat_a_standbys_write),
         cmocka_unit_test(test_an_adopted_standby_outlasts_a_failed_promotion),
         cmocka_unit_test(test_a_relay_that_was_written_to_counts_as_a_standby),
-        cmocka_unit_test(test_a_site_that_follows_forgets_an_unopened_adoption),
+        cmocka_unit_test(test_a_site_that_follows_keeps_an_unopened_adoption),
         cmocka_unit_test(test_a_kept_trial_keeps_its_adoption),
         cmocka_unit_test(test_a_stopped_primary_does_not_prevent_adoption),
         cmocka_unit_test(test_adoption_opens_a_new_database_without_all_nodes),
