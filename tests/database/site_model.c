@@ -74,6 +74,15 @@ void model_store(struct site *site, const struct record *record)
         model_breaks("an older agent may open a standby site");
 }
 
+static unsigned count_members(const struct record *record)
+{
+    unsigned count = 0;
+
+    for (size_t i = 0; i < record->count; i++)
+        count += record->nodes[i].member;
+    return count;
+}
+
 static int write_record(void *context, const struct record *old,
                         const struct record *record)
 {
@@ -86,6 +95,9 @@ static int write_record(void *context, const struct record *old,
     record_print(&node->site->record, texts[1]);
     if (strcmp(texts[0], texts[1]) != 0)
         return EAGAIN;
+    if (site_is_opening(old->site.role) && site_may_open(record) &&
+        (record->changing || record->acks > count_members(record)))
+        model_breaks("a site opens with acknowledgements that nobody gives");
     model_store(node->site, record);
     return 0;
 }

@@ -306,12 +306,26 @@ static void copy_beside_offline(struct site *site)
 static void replace_unlogged(struct site *site)
 {
     struct record *record = &site->record;
+    struct site_node *relay = model_promoted(site);
+    const bool lost = site->count > 1 && model_chance(2) == 0;
 
     record->unlogged = true;
-    record_find(record, record->primary)->copies = record->term;
+    record_find(record, relay->name)->copies = record->term;
     site->copies = 0;
-    for (int i = 0; i < WELL_STEPS && site->copies < site->count; i++)
+    if (lost) {
+        model_turn_off(site);
+        site->off = false;
+        relay->busy = relay->offline = true;
+        for (size_t i = 0; i < record->count; i++) {
+            record->nodes[i].final = record->nodes[i].diverged = true;
+            record->nodes[i].copies = record->term;
+        }
+    }
+    for (int i = 0; i < WELL_STEPS && site->copies < site->count; i++) {
+        if (site->copies > 0)
+            relay->busy = relay->offline = false;
         model_step();
+    }
     if (site->copies < site->count)
         model_breaks("a standby keeps data that no log continues");
     become_well();

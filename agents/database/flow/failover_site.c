@@ -228,12 +228,12 @@ static int end_unlogged(struct failover *failover)
         const struct record_node *own = record_get(&old, failover->self);
 
         if (!old.unlogged || !site_is_standby(&old) ||
-            strcmp(old.primary, failover->self) != 0 ||
             state_of(&old, own) != STATE_REPORTED)
             return 0;
         record = old;
+        site_begin_relay(&record, failover->self);
         decision_rebase(&record, &own->position);
-        rc = failover_write_record(failover, STATE_ON_REBASE, &old, &record);
+        rc = failover_write_record(failover, STATE_ON_PROMOTE, &old, &record);
     } while (rc == EAGAIN);
     return rc;
 }

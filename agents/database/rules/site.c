@@ -196,6 +196,14 @@ void site_report_update(struct site_report *report, const struct record *record)
 
 /* --- changes of the role --- */
 
+static void drop_acks(struct record *record)
+{
+    record->acks = 0;
+    record->changing = false;
+    for (size_t i = 0; i < record->count; i++)
+        record->nodes[i].next = false;
+}
+
 /* Only an open primary has a lease. And no commit waits at a standby site. */
 static void set_role(struct record *record, enum site_role role)
 {
@@ -205,11 +213,8 @@ static void set_role(struct record *record, enum site_role role)
         record->leased = 0;
     if (role != SITE_STANDBY)
         return;
-    record->acks = 0;
     record->leased = record->ahead_term = 0;
-    record->changing = false;
-    for (size_t i = 0; i < record->count; i++)
-        record->nodes[i].next = false;
+    drop_acks(record);
 }
 
 /* The term in between has no writes, and makes every node report. */
@@ -474,6 +479,7 @@ bool site_take(struct record *record, const struct position *position,
                        node->term == record->term && !gone[i];
         node->term += node->member;
     }
+    drop_acks(record);
     begin_term(record, record_find(record, record->primary), position);
     if (record->site.role == SITE_TRYING) {
         set_role(record, SITE_TRIAL);

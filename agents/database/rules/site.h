@@ -173,7 +173,7 @@ bool site_has_more(const struct record *record, const struct record_node *node,
 void site_begin_relay(struct record *record, const char *self);
 
 /* Of an opening site, whose promoted node is isolated at `position`: begins the term in which that takes writes.
- * Members stay, unless they are `gone`. False: it lacks writes, and *record is as before. */
+ * Members stay, unless they are `gone`; `acks` is 0. False: it lacks writes, and *record is as before. */
 bool site_take(struct record *record, const struct position *position,
                const bool gone[RECORD_NODES]);
 

@@ -140,6 +140,8 @@ static const struct transition {
      "Their term has ended."},
     {STATE_ON_PROMOTE, OTHER, DIVERGED, DETACHED,
      "It had missed a move, and the primary has all of its writes."},
+    {STATE_ON_PROMOTE, OTHER, ANY & ~(NEW | COPYING | FOREIGN), COPYING,
+     "A relay has copied the other site, in place of unlogged writes."},
     {STATE_ON_JOIN, SELF, NEW | REPORTED | EMPTY | DETACHED, STANDBY | DETACHED,
      "The primary's log continues its data. With a delay, it is no member."},
     {STATE_ON_COPY, SELF, REPORTED | EMPTY | DETACHED | DIVERGED, COPYING,
@@ -149,8 +151,7 @@ static const struct transition {
     {STATE_ON_MEMBERS, OTHER, DIVERGED, REPORTED,
      "It had missed a move, and the primary has all of its writes."},
     {STATE_ON_REBASE, OTHER, ANY & ~(NEW | PRIMARY | FOREIGN), COPYING,
-     "The primary's log was filtered or reset, and is whole again; or the "
-     "other site has replaced its data."},
+     "The primary's log was filtered or reset, and is whole again."},
     {STATE_ON_ADOPT, SELF, ANY & ~(NEW | PRIMARY | STANDBY), REPORTED | EMPTY,
      "`hotwarm adopt` has declared its data to be the database."},
     {STATE_ON_ADOPT, OTHER, ANY & ~NEW, DETACHED | COPYING,
