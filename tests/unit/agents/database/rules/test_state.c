@@ -5,6 +5,7 @@
 
 #include "agents/database/rules/members.h"
 #include "agents/database/rules/override.h"
+#include "agents/database/rules/site.h"
 /* NOLINTNEXTLINE(bugprone-suspicious-include): its tables are private */
 #include "agents/database/rules/state.c"
 #include "tests/unit/unit.h"
@@ -48,6 +49,7 @@ static void step(const struct record *next, enum state_event event,
         for (size_t row = 0; from != to && row < TRANSITION_COUNT; row++) {
             if (TRANSITIONS[row].event != event ||
                 (TRANSITIONS[row].from & 1U << from) == 0 ||
+                (TRANSITIONS[row].to & 1U << to) == 0 ||
                 (TRANSITIONS[row].node == SELF) != (strcmp(name, self) == 0))
                 continue;
             left[row] |= 1U << from;
@@ -144,6 +146,10 @@ static void replace_data(const char *self)
 
         decision_rebase(&next, &position);
         step(&next, STATE_ON_REBASE, self);
+    } else if (state_of(&next, own) == STATE_REPORTED && pick(8) == 0) {
+        site_begin_relay(&next, self);
+        decision_rebase(&next, &own->position);
+        step(&next, STATE_ON_PROMOTE, self);
     } else if (own != NULL && own->final && !own->foreign) {
         own->copies = record.term; /* as failover.c's begin_copy */
         step(&next, STATE_ON_COPY, self);
