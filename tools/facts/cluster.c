@@ -430,14 +430,16 @@ const char *cluster_role(const json_t *cluster, const json_t *resource,
                : "";
 }
 
-/* Returns the exit code of cibadmin. */
-static int find_history(const json_t *resource, const char *node)
+/* Looks for a result other than "it runs", because a probe may have found it since the roles were read.
+ * Returns the exit code of cibadmin. */
+static int find_stop(const json_t *resource, const char *node)
 {
     char path[1024];
 
     snprintf(path, sizeof path,
              "//node_state[@uname='%s']//lrm_resource[@id='%s']"
-             "/lrm_rsc_op[@op-status='0']",
+             "/lrm_rsc_op[@op-status='0' and (@operation='stop' or "
+             "not(contains(' 0 8 190 191 ', concat(' ', @rc-code, ' '))))]",
              node, tree_get_text(resource, "name"));
     return run_tool(
         (const char *[]){"cibadmin", "--query", "--xpath", path, NULL},
@@ -448,7 +450,7 @@ bool cluster_is_unprobed(const json_t *resource, const char *node)
 {
     enum { NO_SUCH_OBJECT = 105 };
 
-    return find_history(resource, node) == NO_SUCH_OBJECT;
+    return find_stop(resource, node) == NO_SUCH_OBJECT;
 }
 
 bool cluster_is_stopped(const json_t *cluster, const json_t *resource,
@@ -465,7 +467,7 @@ bool cluster_is_stopped(const json_t *cluster, const json_t *resource,
         return cluster_is_true(cluster_property(cluster, "fencing-enabled"),
                                true);
     return lines_has_word("online standby", tree_get_text(known, "state")) &&
-           find_history(resource, node) == 0;
+           find_stop(resource, node) == 0;
 }
 
 bool cluster_serves(const json_t *cluster, const json_t *resource,
