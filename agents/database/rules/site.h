@@ -23,7 +23,7 @@
  *
  *   A trial has the rules of an active site, but keeps its epoch. The other site hears of a standby site that does
  *   not follow, and gives up each offer. When the trial is discarded, every node with one of its writes has diverged.
- *   When it is promoted, its writes count as acknowledged, so it never has the rules of a standby site again.
+ *   When it is promoted, its writes count as acknowledged, so KEEPING has the rules of an active site too.
  *
  *   A new record that finds data may have replaced that of a standby site. So it begins as UNSURE.
  *
