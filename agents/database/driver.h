@@ -248,9 +248,10 @@ struct driver {
      * server. NULL: a standby comes to no harm when its source gets another history. */
     void (*hold_copy)(void *context);
 
-    /* The record has the result of the last `rebuild`, if there was one. Until this call, `rebuild` returns 0
-     * for the same data, also after a restart. NULL: `rebuild` forgets a copy when it returns 0. */
-    void (*forget_copy)(void *context);
+    /* The next `rebuild` begins a new copy: one that is under way, or is not in place yet, is dropped. Until this
+     * call, `rebuild` returns 0 for the same data, also after a restart. NULL: `rebuild` returns 0 only when it has
+     * just caught up with its donor. */
+    int (*forget_copy)(void *context);
 
     /* Starts sending a whole copy to the node that made the ticket. NULL: never needed. */
     int (*send_copy)(void *context, const char *node, const char *ticket);

@@ -500,14 +500,46 @@ static bool asks_to_accept(void)
     return strstr(cluster.question, "Accept the loss") != NULL;
 }
 
+static bool has_copy_arrived(void)
+{
+    return standby->server->copying == COPY_DONE;
+}
+
+/* The donor is lost before the agent has put its copy in place. */
+static const char *adopt_beside_copy(void)
+{
+    const size_t first = (size_t)(cluster_promoted() - cluster.nodes);
+    const struct database_server *named = &servers[(first + 2) % servers_count];
+
+    primary = &cluster.nodes[first];
+    standby = &cluster.nodes[(first + 1) % servers_count];
+    cluster.policy.nosync = EVERY_NODE;
+    cluster_await(is_alone);
+    override_reinit(&cluster.record, standby->server->name);
+    if (!cluster_await(has_copy_arrived))
+        return "reinit brings no copy";
+    cluster_cut_power(primary);
+    cluster.policy.nosync = NULL;
+    standby->server->refuses = true;
+    cluster_steps(LONG / 4);
+    standby->server->refuses = false;
+    standby->server->given_up = true;
+    servers_take_as_history(named);
+    if (override_adopt(&cluster.record, named->name, true) != OVERRIDE_DONE)
+        return "a copy prevents the adoption of another node";
+    cluster_end_faults();
+    return ends_well("a node that was copying does not follow the adopted one");
+}
+
 /* The advised command loses only what no running node has, and only once. */
 static const char *accept_loss(void)
 {
     const struct database_server *named;
     char name[8];
 
-    for (int round = 0;
-         round < 2 && !cluster.policy.strict && servers_count > 2; round++) {
+    if (cluster.policy.strict || servers_count <= 2)
+        return NULL;
+    for (int round = 0; round < 2; round++) {
         primary = cluster_promoted();
         cluster.policy.nosync = EVERY_NODE;
         cluster_await(is_alone);
@@ -535,7 +567,7 @@ static const char *accept_loss(void)
         if (!cluster_becomes_well())
             return "the lost primary does not come back";
     }
-    return NULL;
+    return servers_kind->in_place ? NULL : adopt_beside_copy();
 }
 
 static bool has_backlog(void)

@@ -194,6 +194,7 @@ static void begin_copy(struct database_server *server, int donor)
         change_data(server);
     server->copying = COPY_COMES;
     server->donor = donor;
+    server->given_up = false;
     server->parts = 3 + model_chance(20);
 }
 
@@ -728,6 +729,8 @@ static int swap(struct database_server *server)
     if (!server->runs || server->copying != COPY_DONE)
         return 1;
     forget(server);
+    if (server->given_up)
+        breaks("a copy from before an adoption is put in place");
     take_copy(server);
     server->unread = server->fresh = true;
     return read_copy(server);
@@ -782,16 +785,19 @@ static int rebuild(void *context, const char *name,
     return EINPROGRESS;
 }
 
-static void forget_copy(void *context)
+static int forget_copy(void *context)
 {
     struct database_server *server = context;
     const struct record_node *own = record_get(&cluster.record, server->name);
     const struct position position = position_after(server, server->len);
 
-    if (server->fresh && own->copies > 0 &&
+    if (server->fresh && own->copies > 0 && own->ticket[0] != '\0' &&
         position_compare(&own->position, &position) != POSITION_SAME)
         breaks("a copy is forgotten before it is recorded");
-    server->fresh = false;
+    server->fresh = server->unread = false;
+    if (!servers_kind->in_place)
+        server->copying = COPY_NONE;
+    return 0;
 }
 
 static int give(void *context, const char *name, const char *ticket)

@@ -79,6 +79,7 @@ struct database_server {
     unsigned ticket, parts;
     unsigned taken; /* copies that have replaced its data */
     bool fresh;     /* the last one may not be in the record yet */
+    bool given_up;  /* it began before an adoption */
     bool replaces;  /* in_place: nobody can say what the data are */
     bool
         unread; /* they are another one's, and the server does not know which */

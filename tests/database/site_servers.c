@@ -230,6 +230,10 @@ static int rebuild(void *context, const char *name,
     if (demote(node) != 0)
         return 1;
     source = site_servers_find(node, name);
+    if (strcmp(name, SITE_NODE) != 0)
+        node->copies_nearby = true;
+    else if (node->copies_nearby && node->site->record.unlogged)
+        model_breaks("a copy of unlogged writes passes for the other site's");
     if (source == NULL || node->holds_copy || model_chance(2) == 0)
         return EINPROGRESS;
     for (unsigned i = 0; i < NODES && source->site != node->site; i++) {
@@ -239,6 +243,14 @@ static int rebuild(void *context, const char *name,
     take(node, source, 0);
     node->oldest = 0;
     node->site->copies++;
+    return 0;
+}
+
+static int forget_copy(void *context)
+{
+    if (!model_others(context))
+        return 1;
+    ((struct site_node *)context)->copies_nearby = false;
     return 0;
 }
 
@@ -293,5 +305,6 @@ const struct driver site_servers_driver = {.monitor = monitor,
                                            .is_behind = is_behind,
                                            .rebuild = rebuild,
                                            .hold_copy = hold_copy,
+                                           .forget_copy = forget_copy,
                                            .set_sync = set_sync,
                                            .promote = promote};

@@ -26,6 +26,7 @@ struct site_node {
     bool busy;       /* an action runs */
     bool killed;     /* nothing that this action does has an effect any more */
     bool holds_copy; /* until the action ends */
+    bool copies_nearby; /* its copy has begun, from a node of its own site */
     struct health health;
 
     /* the server */

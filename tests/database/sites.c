@@ -311,6 +311,10 @@ static void replace_unlogged(struct site *site)
 
     record->unlogged = true;
     record_find(record, relay->name)->copies = record->term;
+    /* As if it had begun that copy as a standby. */
+    snprintf(record_find(record, relay->name)->ticket, RECORD_TICKET_BYTES,
+             RECORD_TICKET_BEGUN);
+    relay->copies_nearby = true;
     site->copies = 0;
     if (lost) {
         model_turn_off(site);

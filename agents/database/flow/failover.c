@@ -489,6 +489,26 @@ static int isolate(struct failover *failover, bool ending)
     return rc;
 }
 
+/* Returns the event for the record's write. */
+static enum state_event report_data(struct record *record, const char *self,
+                                    struct provenance_data data)
+{
+    const struct record_node *own = record_get(record, self);
+
+    data.copied = data.copied && own != NULL && own->ticket[0] != '\0';
+    const bool rebases =
+        data.copied && strcmp(own->ticket, RECORD_TICKET_REBASE) == 0;
+
+    decision_report(record, self, &data);
+    if (!rebases || !site_is_standby(record) ||
+        state_of(record, own) != STATE_REPORTED)
+        return STATE_ON_REPORT;
+    /* In the same write: afterwards, nothing tells these data from those of the other nodes. */
+    site_begin_relay(record, self);
+    decision_rebase(record, &data.position);
+    return STATE_ON_PROMOTE;
+}
+
 enum failover_result failover_report(struct failover *failover, bool ending,
                                      bool copied)
 {
@@ -525,11 +545,13 @@ enum failover_result failover_report(struct failover *failover, bool ending,
         if (record.term == 0 && record.site.role == SITE_NONE &&
             failover->site != NULL && result == FAILOVER_DONE && !data.empty)
             site_doubt(&record);
-        if (result == FAILOVER_DONE)
-            decision_report(&record, failover->self, &data);
+        const enum state_event event =
+            result == FAILOVER_DONE ? report_data(&record, failover->self, data)
+                                    : STATE_ON_REPORT;
+
         record.ending = record.ending || (ending && record.term > 0 &&
                                           !failover->mode.goes_ahead);
-        rc = failover_write_record(failover, STATE_ON_REPORT, &old, &record);
+        rc = failover_write_record(failover, event, &old, &record);
     } while (rc == EAGAIN);
     return rc == 0 ? result : FAILOVER_UNKNOWN;
 }

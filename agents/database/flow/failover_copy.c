@@ -23,6 +23,9 @@ static enum failover_result ask_for_copy(struct failover *failover,
             return FAILOVER_DONE;
         record = view.record;
         own = record_find(&record, view.self);
+        /* The copy has been given up meanwhile. */
+        if (own->ticket[0] == '\0')
+            return FAILOVER_DONE;
         snprintf(own->donor, sizeof own->donor, "%s", donor);
         snprintf(own->ticket, sizeof own->ticket, "%s", ticket);
         rc = failover_write_record(failover, STATE_ON_UPDATE, &view.record,
@@ -140,12 +143,31 @@ static enum failover_result read_for_copy(struct failover *failover,
                                                   : FAILOVER_DONE;
 }
 
-static void forget_copy(const struct failover *failover)
+/* Returns as a driver does. */
+static int forget_copy(const struct failover *failover)
 {
-    if (failover->driver->forget_copy != NULL)
-        failover->driver->forget_copy(failover->driver_context);
     if (failover->note_copy != NULL)
         failover->note_copy(failover->online_context, NULL);
+    return failover->driver->forget_copy != NULL
+               ? failover->driver->forget_copy(failover->driver_context)
+               : 0;
+}
+
+/* Any node of this site may have copied the unlogged writes, so only the other site's data replace them. */
+static bool rebases(const struct record *record,
+                    const struct decision *decision)
+{
+    return record->unlogged && strcmp(decision->node, SITE_NODE) == 0;
+}
+
+/* Whether the driver's copy is the one that is wanted. An adoption and a new base give up the data of
+ * earlier donors, and remove the tickets. */
+static bool resumes(const struct record *record, const struct record_node *own,
+                    const struct decision *decision)
+{
+    return own->ticket[0] != '\0' && (own->copies > 0 || record->term == 0) &&
+           (strcmp(own->ticket, RECORD_TICKET_REBASE) == 0) ==
+               rebases(record, decision);
 }
 
 /* The record does not say who has asked for a copy. If this node has, it knows why until it reboots. */
@@ -181,8 +203,44 @@ static void note_cause(const struct failover *failover,
         failover->note_copy(failover->online_context, why);
 }
 
+/* Makes the driver, and `own` in `record`, ready for a new copy. FAILOVER_AGAIN: the decision is out of date. */
+static enum failover_result prepare_copy(struct failover *failover,
+                                         const struct decision *decision,
+                                         const struct record *record,
+                                         struct record_node *own)
+{
+    const char *source = decision->node;
+    int rc;
+
+    if (decision->term != record->term)
+        return FAILOVER_AGAIN;
+    if (own->copies == 0 && !failover_copy_can_send(record, source)) {
+        failover_explain(
+            failover,
+            "%s has lost data, and cannot send a copy. To keep what "
+            "it has: hotwarm adopt %s %s",
+            source, failover->policy.resource, source);
+        failover->out.reason = health_make_reason(HEALTH_CHOOSE_DATA, source);
+        return FAILOVER_WAITS;
+    }
+    rc = forget_copy(failover);
+    if (rc != 0)
+        return failover_driver_result(failover, rc);
+    note_cause(failover, own, decision);
+    if (own->copies == 0) {
+        if (may_rewind(failover, record, own, decision))
+            allow_rewind(failover, true);
+        own->copies = record->term;
+    }
+    own->donor[0] = '\0';
+    snprintf(own->ticket, sizeof own->ticket, "%s",
+             rebases(record, decision) ? RECORD_TICKET_REBASE
+                                       : RECORD_TICKET_BEGUN);
+    return FAILOVER_DONE;
+}
+
 /* Records that the data are being replaced, and their position: a member may have
- * acknowledged writes that the copy lacks. */
+ * acknowledged writes that the copy lacks. Returns as prepare_copy. */
 static enum failover_result begin_copy(struct failover *failover,
                                        const struct decision *decision,
                                        const char *trouble)
@@ -213,29 +271,17 @@ static enum failover_result begin_copy(struct failover *failover,
         }
         if (own == NULL)
             return FAILOVER_DONE;
-        /* An action may have ended just after it had recorded the last copy. */
-        if (own->copies == 0)
-            forget_copy(failover);
-        note_cause(failover, own, decision);
         /* A source that is down or busy may yet become the primary. */
         if (failover->driver->allow_rewind != NULL &&
             is_for_promotion(decision) && answers(failover, &record, source))
             allow_rewind(failover, false);
-        if (own->copies > 0)
+        if (resumes(&record, own, decision)) {
+            note_cause(failover, own, decision);
             return FAILOVER_DONE;
-        if (!failover_copy_can_send(&record, source)) {
-            failover_explain(
-                failover,
-                "%s has lost data, and cannot send a copy. To keep what "
-                "it has: hotwarm adopt %s %s",
-                source, failover->policy.resource, source);
-            failover->out.reason =
-                health_make_reason(HEALTH_CHOOSE_DATA, source);
-            return FAILOVER_WAITS;
         }
-        if (may_rewind(failover, &record, own, decision))
-            allow_rewind(failover, true);
-        own->copies = record.term;
+        result = prepare_copy(failover, decision, &record, own);
+        if (result != FAILOVER_DONE)
+            return result;
         rc = failover_write_record(failover, STATE_ON_COPY, &old, &record);
     } while (rc == EAGAIN);
     return failover_write_result(rc);
@@ -268,7 +314,7 @@ enum failover_result failover_copy_receive(struct failover *failover,
     int rc;
 
     if (result != FAILOVER_DONE)
-        return result;
+        return result == FAILOVER_AGAIN ? FAILOVER_DONE : result;
     if (failover->driver->hold_copy != NULL &&
         strcmp(decision->node, SITE_NODE) == 0) {
         if (failover_read_view(failover, &view) != 0)

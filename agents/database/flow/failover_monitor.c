@@ -311,14 +311,9 @@ static enum failover_result join(struct failover *failover,
                                  const struct driver_status *status)
 {
     enum failover_result result = FAILOVER_DONE;
-    const struct record_node *own = record_get(record, failover->self);
     struct decision decision;
     int rc;
 
-    /* A copy that was recorded, but not forgotten, must not pass for the one that is ordered next. */
-    if (own != NULL && own->copies == 0 &&
-        failover->driver->forget_copy != NULL)
-        failover->driver->forget_copy(failover->driver_context);
     decision_join(record, failover->self, &status->position,
                   failover_site_to_relay(failover, record, &status->position),
                   &decision);

@@ -215,40 +215,15 @@ static void explain_source(const struct site_report *other,
                  : "it has not reported that it takes writes");
 }
 
-/* A copy from the other site has replaced the data that no log continues. But the other nodes may have
- * copied those. Returns as a store does. */
-static int end_unlogged(struct failover *failover)
-{
-    struct record old, record;
-    int rc;
-
-    do {
-        if (failover_read_record(failover, &old) != 0)
-            return 1;
-        const struct record_node *own = record_get(&old, failover->self);
-
-        if (!old.unlogged || !site_is_standby(&old) ||
-            state_of(&old, own) != STATE_REPORTED)
-            return 0;
-        record = old;
-        site_begin_relay(&record, failover->self);
-        decision_rebase(&record, &own->position);
-        rc = failover_write_record(failover, STATE_ON_PROMOTE, &old, &record);
-    } while (rc == EAGAIN);
-    return rc;
-}
-
-/* FAILOVER_AGAIN: the copy is complete, and reported. */
-static enum failover_result copy(struct failover *failover)
+static enum failover_result copy(struct failover *failover,
+                                 const struct record *record)
 {
     const struct decision decision = {
-        .node = SITE_NODE, .why = "this node cannot follow " SITE_NODE " yet"};
-    const enum failover_result result =
-        failover_copy_receive(failover, &decision);
+        .term = record->term,
+        .node = SITE_NODE,
+        .why = "this node cannot follow " SITE_NODE " yet"};
 
-    return failover_again(result == FAILOVER_DONE
-                              ? failover_write_result(end_unlogged(failover))
-                              : result);
+    return failover_again(failover_copy_receive(failover, &decision));
 }
 
 /* A node that cannot get what another one here has gives way to that. True: *result is set. */
@@ -334,7 +309,7 @@ static enum failover_result begin_relay(struct failover *failover,
             return FAILOVER_WAITS;
         }
         if (spoilt || !position_has(&own->position, &other.position))
-            return copy(failover);
+            return copy(failover, record);
     }
     next = *record;
     site_begin_relay(&next, failover->self);
@@ -438,7 +413,7 @@ static enum failover_result relay(struct failover *failover)
                        : seems;
         if (record_get(&record, failover->self)->copies > 0 ||
             needs_copy(&status, &other.position, relation))
-            return copy(failover);
+            return copy(failover, &record);
         /* Without an answer, it must not go on applying what may be another history. */
         if (follows && seems == POSITION_DIVERGED && relation == POSITION_AHEAD)
             return failover_again(failover_demote(failover, false));

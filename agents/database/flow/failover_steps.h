@@ -71,7 +71,7 @@ bool failover_stays_delayed(const struct failover *failover,
 bool failover_relay_copies(const struct record *record);
 
 /* Isolates the server, ends its delay, and records its position. `copied`: the data were just copied from
- * another node. */
+ * another node, which counts only while the record has this node's ticket. */
 enum failover_result failover_report(struct failover *failover, bool ending,
                                      bool copied);
 
@@ -85,7 +85,8 @@ bool failover_may_cancel(const struct failover *failover,
 
 /* --- failover_copy.c --- */
 
-/* Begins or continues a copy from the decision's node. FAILOVER_DONE: it is complete. */
+/* Begins or continues a copy from the decision's node. FAILOVER_DONE: it is complete, or the decision is out
+ * of date; decide again. */
 enum failover_result failover_copy_receive(struct failover *failover,
                                            const struct decision *decision);
 

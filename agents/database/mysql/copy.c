@@ -19,6 +19,7 @@
 #include "agents/database/mysql/config.h"
 #include "agents/database/mysql/copy_input.h"
 #include "agents/database/mysql/disk_space.h"
+#include "agents/database/mysql/group.h"
 #include "agents/database/mysql/kept_writes.h"
 #include "agents/database/mysql/login.h"
 #include "agents/database/mysql/myisam.h"
@@ -131,8 +132,23 @@ static int64_t rate(const struct ocf *ocf)
     return bytes > 0 && bytes < MEGABYTE ? MEGABYTE : bytes;
 }
 
+/* Whether writes may have bypassed the log, without a barrier (logging.h) that stops a backup of them. A relay
+ * writes none: its new base only marks its standbys as diverged. */
+static bool may_be_unlogged(const struct database *database, const char *donor)
+{
+    struct record record;
+
+    if (!mysql_group_read(database, &record) || record.unlogged)
+        return true;
+    const struct record_node *own = record_get(&record, database->self);
+
+    return site_is_standby(&record) && strcmp(donor, SITE_NODE) != 0 &&
+           own != NULL && own->diverged;
+}
+
 /* After the command has failed, the next attempt copies from the donor. NULL: so does this one. */
 static const char *choose_command(const struct mysql_session *session,
+                                  const char *donor,
                                   const struct smallfile_dir *dir)
 {
     const struct ocf *ocf = session->ocf;
@@ -142,6 +158,12 @@ static const char *choose_command(const struct mysql_session *session,
         (smallfile_exists(dir, "command") && smallfile_exists(dir, "failed") &&
          !smallfile_exists(dir, "needs")))
         return NULL;
+    if (may_be_unlogged(session->database, donor)) {
+        ocf_log(ocf, LOG_NOTICE,
+                "the backup of copy_command may have other rows than its GTIDs "
+                "say, so another node sends the copy");
+        return NULL;
+    }
     if (!mysql_backup_is_stuck(ocf, session->conn))
         return command;
     ocf_log(ocf, LOG_WARNING,
@@ -150,7 +172,7 @@ static const char *choose_command(const struct mysql_session *session,
     return NULL;
 }
 
-static int start_mariadb(const struct mysql_session *session,
+static int start_mariadb(const struct mysql_session *session, const char *donor,
                          const struct smallfile_dir *dir)
 {
     const struct ocf *ocf = session->ocf;
@@ -165,7 +187,7 @@ static int start_mariadb(const struct mysql_session *session,
            mysql_paths_write(ocf, MYSQL_IN_DATA, "hotwarm.keep-both",
                              stuck != unused ? "" : NULL) != 0 ||
            mysql_paths_write(ocf, MYSQL_IN_DATA, "hotwarm.command",
-                             choose_command(session, dir)) != 0 ||
+                             choose_command(session, donor, dir)) != 0 ||
            run_script(ocf, "receive",
                       ARGUMENTS(mysql_paths_datadir(ocf),
                                 ocf_text(ocf, MYSQL_COPY_PORT),
@@ -186,7 +208,7 @@ static int start(void *context)
     if (mysql_copy_input_layout(ocf, session->conn) != 0)
         return 1;
     if (mysql_conn_is_mariadb(session->conn))
-        return start_mariadb(session, receiver->dir);
+        return start_mariadb(session, receiver->donor, receiver->dir);
     return mysql_copy_input_clone(session, receiver->donor,
                                   rate(ocf) / MEGABYTE) != 0 ||
            run_script(ocf, "clone",

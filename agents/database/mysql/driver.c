@@ -514,11 +514,15 @@ static int follow(void *context, const char *node)
 
 /* --- full copies --- */
 
-static void forget_copy(void *context)
+/* The first connection after a swap would mark that copy as complete. */
+static int forget_copy(void *context)
 {
-    const struct mysql_session *session = context;
+    struct mysql_session *session = context;
+    const int rc = mysql_session_connect(session);
 
-    mysql_copy_forget(session->ocf);
+    return rc != 0 ? rc
+                   : mysql_copy_forget(session->ocf) != 0 ||
+                         mysql_copy_clean_up(session->ocf) != OCF_SUCCESS;
 }
 
 static int rebuild(void *context, const char *node,

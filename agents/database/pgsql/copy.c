@@ -298,12 +298,17 @@ void pgsql_copy_allow(const struct pgsql_paths *paths)
     globfree(&found);
 }
 
-void pgsql_copy_drop(const struct pgsql_paths *paths)
+int pgsql_copy_drop(const struct pgsql_paths *paths)
 {
     pgsql_paths_remove(paths, PGSQL_FILE("fresh"));
-    if (pgsql_paths_has(paths, DIRECTORY "/log") ||
-        pgsql_paths_has(paths, PGSQL_FILE("rewinds")))
-        PGSQL_SCRIPT(paths, "drop", paths->data);
+    if (pgsql_paths_has(paths, PGSQL_FILE("fresh")))
+        return OCF_FAIL(paths->ocf, OCF_ERR_GENERIC, "cannot remove %s/%s",
+                        paths->data, PGSQL_FILE("fresh"));
+    return pgsql_paths_has(paths, DIRECTORY "/log") ||
+                   pgsql_copy_has_arrived(paths) ||
+                   pgsql_paths_has(paths, PGSQL_FILE("rewinds"))
+               ? PGSQL_SCRIPT(paths, "drop", paths->data)
+               : OCF_SUCCESS;
 }
 
 void pgsql_copy_describe_kept(const struct pgsql_paths *paths,

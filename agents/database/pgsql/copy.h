@@ -67,8 +67,8 @@ void pgsql_copy_describe_kept(const struct pgsql_paths *paths,
 void pgsql_copy_allow(const struct pgsql_paths *paths);
 
 /* Removes a copy in progress, or a complete one that is not needed. The server must be
- * running. */
-void pgsql_copy_drop(const struct pgsql_paths *paths);
+ * running. Returns an enum ocf_exit, with a reason. */
+int pgsql_copy_drop(const struct pgsql_paths *paths);
 
 /* Removes all of the kept data but pg_wal, if less than a tenth of the disk is free. */
 void pgsql_copy_shrink_kept(const struct pgsql_paths *paths);

@@ -29,12 +29,12 @@ void pgsql_rebuild_hold_copy(void *context)
     session->holds_copy = true;
 }
 
-void pgsql_rebuild_forget_copy(void *context)
+int pgsql_rebuild_forget_copy(void *context)
 {
     struct pgsql_session *session = context;
 
-    if (pgsql_session_find_paths(session))
-        pgsql_copy_drop(&session->paths);
+    return !pgsql_session_find_paths(session) ||
+           pgsql_copy_drop(&session->paths) != OCF_SUCCESS;
 }
 
 int pgsql_rebuild_set_aside(void *context)

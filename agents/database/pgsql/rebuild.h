@@ -12,7 +12,7 @@
 /* `allow_rewind`, `hold_copy`, `forget_copy` and `rebuild` of driver.h. `context` is a struct pgsql_session. */
 void pgsql_rebuild_allow_rewind(void *context, bool allowed);
 void pgsql_rebuild_hold_copy(void *context);
-void pgsql_rebuild_forget_copy(void *context);
+int pgsql_rebuild_forget_copy(void *context);
 int pgsql_rebuild(void *context, const char *node,
                   char ticket[RECORD_TICKET_BYTES]);
 

@@ -659,7 +659,8 @@ void decision_promote(const struct record *record, const char *self,
         without_copies.silent[i] = policy->silent[i] || policy->forgot[i];
         running.silent[i] = policy->silent[i] || policy->absent[i];
     }
-    *decision = (struct decision){.verdict = VERDICT_WAIT};
+    *decision =
+        (struct decision){.verdict = VERDICT_WAIT, .term = record->term};
     if (node_list_has(policy->nofailover, self)) {
         decision_explain_nofailover(self, policy, decision->why);
         return;
@@ -708,7 +709,8 @@ void decision_join(const struct record *record, const char *self,
 {
     struct record_node *node;
 
-    *decision = (struct decision){.verdict = VERDICT_WAIT, .next = *record};
+    *decision = (struct decision){
+        .verdict = VERDICT_WAIT, .term = record->term, .next = *record};
     if (record->term == 0 || record->ending ||
         strcmp(record->primary, self) == 0 ||
         record_is_final(record, record_get(record, record->primary)))

@@ -52,6 +52,7 @@ enum verdict {
 
 struct decision {
     enum verdict verdict;
+    uint64_t term; /* of the record on which it was made */
     char node[RECORD_NAME_BYTES];
     struct position until; /* none, except for a promotion */
     struct record next;

@@ -47,7 +47,11 @@ enum override_result override_adopt(struct record *record, const char *node,
     record->ending = true;
     for (size_t i = 0; i < record->count; i++) {
         struct record_node *each = &record->nodes[i];
-        bool replaced = each != own && !each->empty &&
+        /* An empty node may have put a copy in place since its report. Its position would not show unlogged
+         * writes. Beside an empty database, any data are foreign. */
+        const bool has_data =
+            !each->empty || (old.unlogged && each->copies > 0 && !own->empty);
+        bool replaced = each != own && has_data &&
                         (old.unlogged || !is_older(each, &record->base));
 
         each->member = each->next = each->truncated = each->unconfirmed = false;

@@ -18,7 +18,8 @@
  *      had node3 4:1100            its final position, if it has lost writes since
  *      copies node3 4              its data are being replaced since that term
  *      copy node3 node2 40123:9f…  node3 asks node2 for a copy, with this ticket; "-" for
- *                                  node2 once the copy is being sent
+ *                                  node2 once the copy is being sent, or if none is asked.
+ *                                  Without this line, no copy that node3 has received counts
  *
  *                                  an empty line, and after it the appendix:
  *      foreign node3 1             1: it contests the database
@@ -95,6 +96,10 @@ enum {
 /* The author of the position of a node whose restore is unfinished. */
 #define RECORD_RESTORING "restore"
 
+/* Tickets that ask no donor: of any copy, and of the other site's that replaces `unlogged` data. */
+#define RECORD_TICKET_BEGUN "begun"
+#define RECORD_TICKET_REBASE "rebase"
+
 struct record_node {
     char name[RECORD_NAME_BYTES];
     uint64_t term;     /* in which it last reported or joined */
@@ -106,8 +111,8 @@ struct record_node {
     struct position had;      /* none: it has lost nothing */
     struct position received; /* none: it has reported no backlog */
     uint64_t copies;          /* the term in which its copy began; 0: none */
-    char ticket[RECORD_TICKET_BYTES]; /* "": it needs no donor */
-    char donor[RECORD_NAME_BYTES];    /* "": the copy is being sent */
+    char ticket[RECORD_TICKET_BYTES]; /* "": its copy has yet to begin */
+    char donor[RECORD_NAME_BYTES];    /* "": none is being asked */
 };
 
 enum site_role {

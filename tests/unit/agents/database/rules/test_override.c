@@ -70,6 +70,18 @@ static void test_a_refused_adoption_changes_nothing(void **state)
                   OVERRIDE_NO_DATA);
 }
 
+static void test_adoption_makes_a_first_copy_begin_again(void **state)
+{
+    (void)state;
+    for (int unlogged = 0; unlogged < 2; unlogged++) {
+        given(CLOSED "node c 4 closed,blank -\ncopies c 4\ncopy c - begun\n");
+        record.unlogged = unlogged;
+        assert_int_equal(override_adopt(&record, "b", true), OVERRIDE_DONE);
+        assert_int_equal(record_get(&record, "c")->copies, unlogged ? 5 : 0);
+        assert_string_equal(record_get(&record, "c")->ticket, "");
+    }
+}
+
 static void test_adoption_replaces_only_what_is_not_an_older_state(void **state)
 {
     (void)state;
@@ -261,6 +273,7 @@ int main(void)
         cmocka_unit_test(
             test_only_adoption_replaces_a_primary_with_unlogged_writes),
         cmocka_unit_test(test_a_refused_adoption_changes_nothing),
+        cmocka_unit_test(test_adoption_makes_a_first_copy_begin_again),
         cmocka_unit_test(
             test_adoption_replaces_only_what_is_not_an_older_state),
         cmocka_unit_test(
