@@ -50,7 +50,8 @@ enum override_result override_adopt(struct record *record, const char *node,
         /* An empty node may have put a copy in place since its report. Its position would not show unlogged
          * writes. Beside an empty database, any data are foreign. */
         const bool has_data =
-            !each->empty || (old.unlogged && each->copies > 0 && !own->empty);
+            !each->empty || ((old.unlogged || each->diverged) &&
+                             each->copies > 0 && !own->empty);
         bool replaced = each != own && has_data &&
                         (old.unlogged || !is_older(each, &record->base));
 

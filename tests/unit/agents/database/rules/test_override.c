@@ -79,6 +79,8 @@ static void test_adoption_makes_a_first_copy_begin_again(void **state)
         assert_int_equal(override_adopt(&record, "b", true), OVERRIDE_DONE);
         assert_int_equal(record_get(&record, "c")->copies, unlogged ? 5 : 0);
         assert_string_equal(record_get(&record, "c")->ticket, "");
+        assert_int_equal(override_adopt(&record, "b", true), OVERRIDE_DONE);
+        assert_int_equal(record_get(&record, "c")->copies, unlogged ? 6 : 0);
     }
 }
 
