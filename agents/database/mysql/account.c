@@ -6,6 +6,7 @@
 #include <syslog.h>
 
 #include "agents/common/paths.h"
+#include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/dialect.h"
 #include "agents/database/mysql/hosts.h"
 #include "agents/database/mysql/param.h"
@@ -469,6 +470,7 @@ void mysql_account_refresh(const struct database *database,
     mysql_paths_read(database->ocf, MYSQL_IN_RUN, STAMP, before, sizeof before);
     if (database->links.count > 0 &&
         (strcmp(before, now) != 0 || mysql_hosts_retry_is_due(database)) &&
+        !mysql_clients_hold_grants(conn, DRIVER_DOUBT_MS) &&
         !is_gone(database, conn))
         create_again(database, conn);
 }

@@ -283,6 +283,7 @@ void mysql_logging_check(struct mysql_session *session,
         status->unlogged =
             status->unlogged || !known ||
             !mysql_errant_is_promoted(session->ocf, session->conn) ||
+            mysql_clients_hold_grants(session->conn, DRIVER_DOUBT_MS) ||
             !bar_older_data(session, gap);
     } else if (*filter != '\0') {
         mysql_logging_note_gap(session->ocf);
