@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/position.h"
 
 bool mysql_log_files_list(struct mysql_conn *conn, struct argv *paths)
@@ -25,6 +26,11 @@ bool mysql_log_files_list(struct mysql_conn *conn, struct argv *paths)
         argv_add(paths, "%s/%s", directory, mysql_conn_text(conn, "Log_name"));
     while (mysql_conn_next(conn));
     return true;
+}
+
+bool mysql_log_files_are_held(struct mysql_conn *conn)
+{
+    return mysql_clients_count(conn, "info='SHOW BINARY LOGS' AND time>1") > 0;
 }
 
 static const char *quote_name(struct mysql_conn *conn, const char *path)

@@ -8,8 +8,12 @@
 #include "agents/database/mysql/conn.h"
 #include "agents/database/mysql/paths.h"
 
-/* Adds their paths, the oldest first. False: see mysql_conn_error. */
+/* Adds their paths, the oldest first. False: see mysql_conn_error. On a primary, it can wait for as long as commits
+ * wait for a standby, and stays in the server after its deadline. */
 bool mysql_log_files_list(struct mysql_conn *conn, struct argv *paths);
+
+/* Whether an earlier listing still waits. Another one would only use up a connection. */
+bool mysql_log_files_are_held(struct mysql_conn *conn);
 
 /* The writes before that file. MariaDB: the newest one of each domain; false if it is not known. MySQL:
  * their GTID set, which lasts until the next statement; NULL if it is not known. */

@@ -100,7 +100,8 @@ static void measure(const struct mysql_session *session,
     struct argv files = {0};
     size_t reached = 0;
 
-    search.failed = !mysql_log_files_list(session->conn, &files);
+    search.failed = mysql_log_files_are_held(session->conn) ||
+                    !mysql_log_files_list(session->conn, &files);
     if (position_has_imports(&member->position, own))
         reached = count_reached(&search, &files);
     if (!search.failed && reached == 0)

@@ -5,6 +5,7 @@
 #include "agents/database/mysql/account.h"
 #include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/log_files.h"
+#include "agents/database/mysql/login.h"
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/session.h"
 #include "agents/database/support/run_dir.h"
@@ -15,7 +16,7 @@
 
 #define RELAY "user='" MYSQL_SITE_USER "' AND command LIKE 'Binlog Dump%'"
 
-enum { END_MS = 1000 };
+enum { END_MS = 1000, LIST_MS = 1000 };
 
 static bool is_noted(const struct ocf *ocf, const char *name)
 {
@@ -120,6 +121,17 @@ static size_t count_overdue(const struct ocf *ocf, struct mysql_conn *conn,
     return count;
 }
 
+/* On a connection of its own: the monitor's must stay open, to release the commits that hold up the listing. */
+static bool list_logs(const struct ocf *ocf, struct argv *files)
+{
+    struct mysql_conn *conn = mysql_login_peek(ocf, ocf_now_ms() + LIST_MS);
+    const bool listed = conn != NULL && !mysql_log_files_are_held(conn) &&
+                        mysql_log_files_list(conn, files);
+
+    mysql_conn_close(conn);
+    return listed;
+}
+
 /* At each rotation, the server deletes the logs beyond its limits, up to one that a replica is reading.
  * Behind a link that is too slow, the relay would keep ever more of them. */
 static void enforce_limits(const struct ocf *ocf, struct mysql_conn *conn)
@@ -127,8 +139,8 @@ static void enforce_limits(const struct ocf *ocf, struct mysql_conn *conn)
     struct argv files = {0};
     size_t overdue = 0;
 
-    if (mysql_clients_count(conn, RELAY) > 0 &&
-        mysql_log_files_list(conn, &files) && files.count > 2 &&
+    if (mysql_clients_count(conn, RELAY) > 0 && list_logs(ocf, &files) &&
+        files.count > 2 &&
         run_dir_note(ocf, ROTATED, "%s",
                      basename(files.words[files.count - 1])))
         overdue = count_overdue(ocf, conn, &files);

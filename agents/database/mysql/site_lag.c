@@ -58,8 +58,8 @@ static int64_t find_bytes(const struct mysql_session *session)
 {
     struct mysql_conn *source =
         mysql_account_open_donor(session->database, false, SITE_NODE);
-    const bool listed =
-        source != NULL && mysql_conn_exec(source, "SHOW BINARY LOGS");
+    const bool listed = source != NULL && !mysql_log_files_are_held(source) &&
+                        mysql_conn_exec(source, "SHOW BINARY LOGS");
     int64_t bytes = -1;
 
     mysql_conn_set_deadline(session->conn, session->database->deadline_ms);

@@ -108,7 +108,8 @@ static int tend_primary(struct mysql_session *session,
         mysql_errant_primary_tend(session, status);
         mysql_events_update(session->database, conn);
         mysql_backup_identify(session->database, conn);
-        mysql_site_tend_primary(session->database, conn);
+        if (status->acks == 0 || status->waits_ms < DRIVER_DOUBT_MS)
+            mysql_site_tend_primary(session->database, conn);
     }
     return 0;
 }
