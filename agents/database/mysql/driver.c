@@ -291,11 +291,11 @@ static int change_source(struct mysql_session *session, const char *node)
     return mysql_session_fail(session, "cannot start replication");
 }
 
-/* Otherwise a later rebuild would mistake the leftover copy for its own. */
+/* The mark of a complete copy, and the files of an unfinished one. Returns 0, or 1 with a reason. */
 static int drop_copy(const struct mysql_session *session)
 {
-    mysql_copy_forget(session->ocf);
-    return mysql_copy_clean_up(session->ocf);
+    return mysql_copy_forget(session->ocf) != 0 ||
+           mysql_copy_clean_up(session->ocf) != OCF_SUCCESS;
 }
 
 /* EINPROGRESS: the server has not reached `until` yet. */
@@ -477,7 +477,7 @@ static int follow_delayed(void *context, const char *node, unsigned delay_s)
         rc = announce(session, node);
     if (rc != 0)
         return rc;
-    if (drop_copy(session) != OCF_SUCCESS)
+    if (drop_copy(session) != 0)
         return 1;
     if (!mysql_read_only_release(session->database, session->conn) ||
         !mysql_sync_enable(
@@ -520,9 +520,7 @@ static int forget_copy(void *context)
     struct mysql_session *session = context;
     const int rc = mysql_session_connect(session);
 
-    return rc != 0 ? rc
-                   : mysql_copy_forget(session->ocf) != 0 ||
-                         mysql_copy_clean_up(session->ocf) != OCF_SUCCESS;
+    return rc != 0 ? rc : drop_copy(session);
 }
 
 static int rebuild(void *context, const char *node,

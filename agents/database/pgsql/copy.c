@@ -300,10 +300,14 @@ void pgsql_copy_allow(const struct pgsql_paths *paths)
 
 int pgsql_copy_drop(const struct pgsql_paths *paths)
 {
-    pgsql_paths_remove(paths, PGSQL_FILE("fresh"));
-    if (pgsql_paths_has(paths, PGSQL_FILE("fresh")))
-        return OCF_FAIL(paths->ocf, OCF_ERR_GENERIC, "cannot remove %s/%s",
-                        paths->data, PGSQL_FILE("fresh"));
+    const int error = pgsql_paths_has(paths, PGSQL_FILE("fresh"))
+                          ? smallfile_remove(&paths->dir, PGSQL_FILE("fresh"))
+                          : 0;
+
+    if (error != 0)
+        return OCF_FAIL(paths->ocf, OCF_ERR_GENERIC,
+                        "cannot remove %s/%s: %s. Delete it as root",
+                        paths->data, PGSQL_FILE("fresh"), strerror(error));
     return pgsql_paths_has(paths, DIRECTORY "/log") ||
                    pgsql_copy_has_arrived(paths) ||
                    pgsql_paths_has(paths, PGSQL_FILE("rewinds"))
