@@ -22,6 +22,7 @@
 #include "agents/database/fast/priority.h"
 #include "agents/database/fast/resident_core.h"
 #include "agents/database/flow/record_store.h"
+#include "agents/database/node/action.h"
 #include "agents/database/report/pulse.h"
 #include "agents/database/support/incident.h"
 #include "agents/database/support/process.h"
@@ -197,6 +198,9 @@ static void perform(struct resident *resident, struct resident_effect effect,
             step_ask_lease(resident->ocf, &resident->control, 0);
         break;
     case RESIDENT_REMOVE_FILTER:
+        /* Without a lease it was closed, also while the step's order waited for a request to end. */
+        if (guard->enforced && resident->core.state == RESIDENT_PROBING)
+            action_save_reopening(resident->ocf, 0);
         guard_remove(guard);
         note_admission(resident, true);
         break;

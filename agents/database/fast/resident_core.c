@@ -570,6 +570,13 @@ static void on_order(const struct turn *turn)
                    : (enum cause)order.order);
     if (core->state != before)
         core->lease.due_ms = 0;
+    /* The lease is suspended. The next step releases the commits that wait for a lost standby, and could not
+     * begin during a request that no majority answers. */
+    if (before == RESIDENT_ACQUIRING && core->state == RESIDENT_PROBING &&
+        order.final) {
+        core->lease.due_ms = turn->now_ms + ORDER_MS;
+        want_step(turn);
+    }
     /* A lease that was vacant in an earlier term says nothing about this term's primary. */
     if (order.term != core->order.term && (core->facts & STEP_VACANT) != 0) {
         core->facts &= ~(unsigned)STEP_VACANT;

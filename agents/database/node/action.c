@@ -104,12 +104,17 @@ static bool falters(void *context, const char *name)
             !pulse_look(action->ocf).recovering);
 }
 
-void action_note_reopening(struct action *action, uint64_t in_ms)
+void action_save_reopening(const struct ocf *ocf, uint64_t in_ms)
 {
     char now[24];
 
     snprintf(now, sizeof now, "%" PRIu64 "\n", ocf_now_ms() + in_ms);
-    smallfile_write(run_dir_of(action->ocf), "reopened", now);
+    smallfile_write(run_dir_of(ocf), "reopened", now);
+}
+
+void action_note_reopening(struct action *action, uint64_t in_ms)
+{
+    action_save_reopening(action->ocf, in_ms);
     action->failover.open_ms = 1;
 }
 

@@ -71,5 +71,7 @@ void action_limit_progress(struct action *action, uint64_t ms);
 
 /* The filter keeps the standbys out until then, so they are not to blame for waiting commits. */
 void action_note_reopening(struct action *action, uint64_t in_ms);
+/* The same, for later actions only. */
+void action_save_reopening(const struct ocf *ocf, uint64_t in_ms);
 
 #endif

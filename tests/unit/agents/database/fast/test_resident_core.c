@@ -381,6 +381,25 @@ static void a_probe_needs_no_filter_and_its_lease_carries_over(void **state)
     assert_int_equal(core.state, RESIDENT_SERVING);
 }
 
+static void a_suspended_lease_is_asked_for_after_the_next_step(void **state)
+{
+    (void)state;
+    begin_serving(FIRST);
+    tick_after(VALID_MS);
+    assert_string_equal(answer((struct step_grant){.wait_ms = 50}),
+                        "lapse end");
+    assert_string_equal(tell(RESIDENT_ON_RENEWED), "step");
+    assert_string_equal(say((struct step_order){.order = FAILOVER_PROBE,
+                                                .wanted = true,
+                                                .final = true}),
+                        "server remove");
+    filter.enforced = false;
+    assert_string_equal(tick_after(0), "");
+    tell(RESIDENT_ON_STEP_END);
+    assert_string_equal(tick_after(0), "step");
+    assert_string_equal(tick_after(ORDER_MS), "ask");
+}
+
 static void begin_preparing(void)
 {
     begin(FIRST, FAILOVER_IDLE);
@@ -734,6 +753,7 @@ int main(void)
         cmocka_unit_test(a_barred_primary_keeps_its_filter_and_asks_no_more),
         cmocka_unit_test(a_filter_that_fails_is_not_opened_and_is_reported),
         cmocka_unit_test(a_probe_needs_no_filter_and_its_lease_carries_over),
+        cmocka_unit_test(a_suspended_lease_is_asked_for_after_the_next_step),
         cmocka_unit_test(a_successor_gets_its_filter_within_its_step),
         cmocka_unit_test(without_voters_the_filter_stays_in_maintenance),
         cmocka_unit_test(an_unanswered_request_leaves_time_for_an_order),
