@@ -430,20 +430,35 @@ const char *cluster_role(const json_t *cluster, const json_t *resource,
                : "";
 }
 
-/* Looks for a result other than "it runs", because a probe may have found it since the roles were read.
- * Returns the exit code of cibadmin. */
-static int find_stop(const json_t *resource, const char *node)
+/* Of an action that has ended. `condition` is XPath. Returns the exit code of cibadmin. */
+static int find_result(const json_t *resource, const char *node,
+                       const char *condition)
 {
     char path[1024];
 
     snprintf(path, sizeof path,
              "//node_state[@uname='%s']//lrm_resource[@id='%s']"
-             "/lrm_rsc_op[@op-status='0' and (@operation='stop' or "
-             "not(contains(' 0 8 190 191 ', concat(' ', @rc-code, ' '))))]",
-             node, tree_get_text(resource, "name"));
+             "/lrm_rsc_op[@op-status='0' and (%s)]",
+             node, tree_get_text(resource, "name"), condition);
     return run_tool(
         (const char *[]){"cibadmin", "--query", "--xpath", path, NULL},
         RUN_ASK_MS, NULL);
+}
+
+/* Looks for a result other than "it runs", because a probe may have found it since the roles were read. */
+static int find_stop(const json_t *resource, const char *node)
+{
+    return find_result(
+        resource, node,
+        "@operation='stop' or "
+        "not(contains(' 0 8 190 191 ', concat(' ', @rc-code, ' ')))");
+}
+
+/* Pacemaker keeps only the last action that has succeeded, beside monitors and the last failure. */
+bool cluster_has_demoted(const json_t *resource, const char *node)
+{
+    return find_result(resource, node,
+                       "@operation='demote' and @rc-code='0'") == 0;
 }
 
 bool cluster_is_unprobed(const json_t *resource, const char *node)

@@ -123,6 +123,10 @@ const char *cluster_role(const json_t *cluster, const json_t *resource,
  * Pacemaker; false if that does not answer. */
 bool cluster_is_unprobed(const json_t *resource, const char *node);
 
+/* Whether Pacemaker's last action there, apart from monitors, was a demotion. Asks Pacemaker; false if that
+ * does not answer. */
+bool cluster_has_demoted(const json_t *resource, const char *node);
+
 /* Is Pacemaker certain that it does not run there? It has seen it stopped, or the
  * node is offline and fenced. Asks Pacemaker. */
 bool cluster_is_stopped(const json_t *cluster, const json_t *resource,

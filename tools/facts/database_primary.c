@@ -52,6 +52,15 @@ static bool is_open(const struct place *at)
            !cluster_is_managed_on(group->cluster, group->resource, at->node);
 }
 
+/* A demotion that has not reached the replica group leaves the record and the report as they were. */
+static bool is_demoted(const struct place *at)
+{
+    const struct group *group = at->view->group;
+
+    return cluster_is_managed_on(group->cluster, group->resource, at->node) &&
+           cluster_has_demoted(group->resource, at->node);
+}
+
 /* After a reload or a cleanup, Pacemaker lists the primary as unpromoted until its next monitor, and again
  * when maintenance mode cancels that monitor. It also does while it confirms a successor. */
 static void take_forgotten_primary(struct view *view)
@@ -64,7 +73,7 @@ static void take_forgotten_primary(struct view *view)
         const struct place at = view_place(view, member, member_at);
 
         if (view_runs(view, member) && record_is_primary(record, at.node) &&
-            is_open(&at))
+            is_open(&at) && !is_demoted(&at))
             tree_flag(member, "serves", true);
         else if (*reports_text(view->reply, member_at, REPORTS_STALL) == '\0' &&
                  is_unprobed_primary(&at))
