@@ -22,19 +22,25 @@ static void aof_path(const struct redis_config *config, const char *prefix,
 }
 
 /* Returns -1 unless it is a regular file: the server's user can put anything there. */
-static int open_file(const struct redis_config *config, const char *path,
-                     uint64_t *size)
+static int open_with(const struct redis_config *config, const char *path,
+                     int mode, uint64_t *size)
 {
     struct as_user user;
     struct stat st;
     int fd = as_user_begin(&user, config->uid, AS_USER_GROUP) == 0 &&
                      stat(path, &st) == 0 && S_ISREG(st.st_mode)
-                 ? open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC)
+                 ? open(path, mode | O_NONBLOCK | O_NOCTTY | O_CLOEXEC)
                  : -1;
 
     as_user_end(&user);
     *size = fd >= 0 ? (uint64_t)st.st_size : 0;
     return fd;
+}
+
+static int open_file(const struct redis_config *config, const char *path,
+                     uint64_t *size)
+{
+    return open_with(config, path, O_RDONLY, size);
 }
 
 /* FNV-1a of the first bytes and of those before `end`; never 0. An RDB file begins with
@@ -178,6 +184,80 @@ enum redis_aof_change redis_persistence_compare_aof(
     if (manifest != NULL)
         fclose(manifest);
     return found ? worst : REDIS_AOF_REWRITTEN;
+}
+
+/* After a failed read, the rest counts as data. */
+static uint64_t size_without_zeros(int fd, uint64_t size)
+{
+    char block[BUFSIZ];
+
+    while (size > 0) {
+        size_t len = size < sizeof block ? (size_t)size : sizeof block;
+
+        if (pread(fd, block, len, (off_t)(size - len)) != (ssize_t)len)
+            break;
+        for (; len > 0 && block[len - 1] == '\0'; len--)
+            size--;
+        if (len > 0)
+            break;
+    }
+    return size;
+}
+
+/* Of the last incremental file that has more than zeros. A rewrite begins a file before it has flushed the
+ * previous one. */
+static unsigned last_used_number(const struct redis_config *config)
+{
+    FILE *manifest = open_manifest(config);
+    struct entry entry;
+    unsigned number = 0;
+
+    while (next_entry(config, manifest, &entry)) {
+        uint64_t size;
+
+        if (entry.type != 'i')
+            continue;
+        const int fd = open_file(config, entry.path, &size);
+
+        if (fd < 0 || size_without_zeros(fd, size) > 0)
+            number = entry.number;
+        if (fd >= 0)
+            close(fd);
+    }
+    if (manifest != NULL)
+        fclose(manifest);
+    return number;
+}
+
+static uint64_t trim_file(const struct redis_config *config, const char *path)
+{
+    uint64_t size;
+    const int fd = open_with(config, path, O_RDWR, &size);
+
+    if (fd < 0)
+        return 0;
+    const uint64_t end = size_without_zeros(fd, size);
+    const bool trimmed = end < size && ftruncate(fd, (off_t)end) == 0;
+
+    close(fd);
+    return trimmed ? size - end : 0;
+}
+
+/* In an earlier file, zeros may stand for writes on which the later ones build. */
+uint64_t redis_persistence_trim_aof(const struct redis_config *config)
+{
+    const unsigned first = last_used_number(config);
+    FILE *manifest = open_manifest(config);
+    struct entry entry;
+    uint64_t zeros = 0;
+
+    while (next_entry(config, manifest, &entry)) {
+        if (entry.type == 'i' && entry.number >= first)
+            zeros += trim_file(config, entry.path);
+    }
+    if (manifest != NULL)
+        fclose(manifest);
+    return zeros;
 }
 
 /* Redis 6 wrote a single file, which newer versions convert. */

@@ -45,6 +45,11 @@ bool redis_persistence_mark_aof(const struct redis_config *config, bool flush,
 enum redis_aof_change redis_persistence_compare_aof(
     const struct redis_config *config, const struct redis_aof_mark *mark);
 
+/* A power cut can leave the AOF's size on disk without its last writes, which then read as zeros. The server
+ * refuses that file, although it loads one that is cut short. This removes the zeros at the end, where no complete
+ * command has any, and returns their number. The server must not run. */
+uint64_t redis_persistence_trim_aof(const struct redis_config *config);
+
 /* Whether there is an AOF that the server would load. */
 bool redis_persistence_has_aof(const struct redis_config *config);
 

@@ -257,6 +257,18 @@ static int check_access(struct redis_session *redis)
         redis_paths_config(redis->ocf));
 }
 
+static void trim_aof(const struct redis_session *redis)
+{
+    const uint64_t zeros =
+        has_ended(redis->ocf) ? redis_persistence_trim_aof(&redis->config) : 0;
+
+    if (zeros > 0)
+        ocf_log(redis->ocf, LOG_WARNING,
+                "the append-only file ended with %" PRIu64
+                " zero bytes, as after a power cut: removed them",
+                zeros);
+}
+
 static int start_from(struct redis_session *redis,
                       const struct redis_sources *sources)
 {
@@ -271,6 +283,7 @@ static int start_from(struct redis_session *redis,
         return OCF_FAIL(redis->ocf, OCF_ERR_INSTALLED, "%s", why);
     if (disk_refuse(redis->ocf, redis_session_dir(redis), redis->config.uid))
         return OCF_ERR_GENERIC;
+    trim_aof(redis);
     code = launch(redis->ocf, &redis->config, sources, NULL);
     if (code != OCF_SUCCESS && has_ended(redis->ocf))
         explain_end(redis, sources);

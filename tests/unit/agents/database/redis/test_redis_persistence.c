@@ -91,6 +91,41 @@ static void aof_changes_since_a_mark_are_classified(void **state)
     }
 }
 
+static void put_with_zeros(const char *name, const char *text, off_t zeros)
+{
+    char path[256];
+
+    put(name, text);
+    snprintf(path, sizeof path, "%s/%s", dir, name);
+    assert_int_equal(truncate(path, (off_t)strlen(text) + zeros), 0);
+}
+
+static void only_zeros_after_the_last_write_are_removed(void **state)
+{
+    static const off_t counts[] = {0, 1, BUFSIZ - 1, BUFSIZ, 100000};
+    struct redis_aof_mark mark;
+
+    (void)state;
+    assert_int_equal(redis_persistence_trim_aof(&config), 0);
+    put_with_zeros("log/a.aof.2.base.rdb", "base", 8);
+    put("log/a.aof.manifest", BASE(2));
+    assert_int_equal(redis_persistence_trim_aof(&config), 0);
+    put_with_zeros("log/a.aof.8.incr.aof", "one", 8);
+    put("log/a.aof.9.incr.aof", "two");
+    put("log/a.aof.manifest", BASE(2) INCR(8) INCR(9));
+    assert_true(redis_persistence_mark_aof(&config, true, &mark));
+    for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
+        put_with_zeros("log/a.aof.9.incr.aof", "two", counts[i]);
+        assert_int_equal(redis_persistence_trim_aof(&config), counts[i]);
+        assert_int_equal(redis_persistence_compare_aof(&config, &mark),
+                         REDIS_AOF_SAME);
+    }
+    put_with_zeros("log/a.aof.9.incr.aof", "", 3);
+    assert_int_equal(redis_persistence_trim_aof(&config), 8 + 3);
+    assert_int_equal(redis_persistence_compare_aof(&config, &mark),
+                     REDIS_AOF_SHORTER);
+}
+
 static void rdb_creation_time_is_read(void **state)
 {
     struct redis_rdb rdb;
@@ -134,6 +169,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(aof_changes_since_a_mark_are_classified,
                                         set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            only_zeros_after_the_last_write_are_removed, set_up, tear_down),
         cmocka_unit_test_setup_teardown(rdb_creation_time_is_read, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(
