@@ -58,6 +58,7 @@ struct resident {
     uint64_t day_ends_ms;
     pid_t step;
     bool explained, admits;
+    bool served; /* before the event whose effects are being performed */
 };
 
 static void close_source(struct resident *resident, enum source source)
@@ -198,8 +199,8 @@ static void perform(struct resident *resident, struct resident_effect effect,
             step_ask_lease(resident->ocf, &resident->control, 0);
         break;
     case RESIDENT_REMOVE_FILTER:
-        /* Without a lease it was closed, also while the step's order waited for a request to end. */
-        if (guard->enforced && resident->core.state == RESIDENT_PROBING)
+        /* It has stayed closed while the step's order waited for a request to end. */
+        if (guard->enforced && !resident->served)
             action_save_reopening(resident->ocf, 0);
         guard_remove(guard);
         note_admission(resident, true);
@@ -262,6 +263,7 @@ static void feed(struct resident *resident, struct resident_event event)
             event.kind == RESIDENT_ON_TICK && pulse_look(resident->ocf).unfit;
         event.filter.enforced = resident->guard.enforced;
         event.filter.works = resident->guard.why[0] == '\0';
+        resident->served = resident->core.state == RESIDENT_SERVING;
         resident_core_step(&resident->core, &event, &effects);
         resident->wake_ms = effects.wake_ms;
         event = (struct resident_event){.kind = RESIDENT_ON_NOTHING};
