@@ -53,13 +53,16 @@ class Plan:
     def add(self, test: Test) -> Job:
         build = test.variant if test.variant in ("sanitizers", "clang") else self.usual_build
         arguments = [re.sub("^ROOT", f"{self.kept}/{build}.root", re.sub("^ROOT@", f"{self.kept}/root@", word))
-                     .replace("SERVERS/", f"{self.public}/") for word in shlex.split(test.command)[1:]]
+                     .replace("SERVERS/", f"{self.public}/").replace("DEBS", f"{self.kept}/debs")
+                     for word in shlex.split(test.command)[1:]]
         job = Job(test.name, [str(TOP / "tests" / test.program), *arguments], test.share, test.seconds,
                   [self.packages], self.variables(test), limit=(3600 if self.thorough else 900) + 5 * test.seconds)
         if test.share in ("lab", "alone"):
             job.needs += [self.product(build), self.step("nodes", self.packages)]
             job.needs += [self.step(f"commit {commit}", self.step("packages history", self.packages))
                           for commit in re.findall(r"ROOT@(\w+)", test.command)]
+            if " DEBS" in test.command:
+                job.needs.append(self.step("debs", self.packages))
             job.is_suite = test.program.startswith("cluster/")
             job.needs_cases = job.is_suite and test.program != "cluster/database-faults"
             if " ROOT" in test.command:
