@@ -12,17 +12,44 @@
 /* Long enough to find out that the group is silent, which spares later calls the wait. */
 enum { GROUP_MS = RECORD_STORE_PROMPT_MS + 500 };
 
+static void open_store(const struct database *database,
+                       struct record_store_conn *store)
+{
+    record_store_open(store, ocf_text(database->ocf, DATABASE_GROUP),
+                      ocf_instance(database->ocf),
+                      budget_within_ms(database, BUDGET_WAIT, GROUP_MS));
+}
+
 bool mysql_group_read(const struct database *database, struct record *record)
 {
     struct record_store_conn store;
     bool ok;
 
-    record_store_open(&store, ocf_text(database->ocf, DATABASE_GROUP),
-                      ocf_instance(database->ocf),
-                      budget_within_ms(database, BUDGET_WAIT, GROUP_MS));
+    open_store(database, &store);
     ok = record_store_group.read(&store, record) == 0;
     record_store_close(&store);
     return ok;
+}
+
+bool mysql_group_has_crowded_out(const struct database *database)
+{
+    struct health health[RECORD_NODES];
+    struct record_store_conn store;
+    struct record record;
+    bool found = false;
+
+    open_store(database, &store);
+    if (record_store_group.read(&store, &record) == 0 &&
+        record_store_group.read_health(&store, &record, health) == 0) {
+        for (size_t i = 0; i < record.count; i++)
+            found |= strstr(health[i].why, "Too many connections") != NULL &&
+                     strcmp(record.nodes[i].name, database->self) != 0 &&
+                     record.nodes[i].delay_s == 0 &&
+                     mysql_param_acknowledges(
+                         database->ocf, record.nodes[i].name, database->self);
+    }
+    record_store_close(&store);
+    return found;
 }
 
 bool mysql_group_misses(const struct database *database, const char *node)

@@ -10,6 +10,7 @@
 #include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/dialect.h"
 #include "agents/database/mysql/events.h"
+#include "agents/database/mysql/group.h"
 #include "agents/database/mysql/login.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/position.h"
@@ -19,6 +20,7 @@
 #include "agents/database/support/budget.h"
 
 enum { PAUSE_MS = 5, ACK_MS = 1000, ROUND_MS = 500, WHICH_BYTES = 512 };
+enum { ROOM_MS = 2500 };
 
 static const char READ_LOCK[] = "FLUSH TABLES WITH READ LOCK";
 
@@ -101,21 +103,58 @@ static bool is_copy_blocked(struct mysql_conn *conn)
                "for prepared transaction%%')") == 1;
 }
 
+/* A waiting commit keeps its connection after its client has given up. The commits are ended only for
+ * a standby that is there, because they then become visible without one. */
+static bool is_standby_crowded_out(const struct database *database,
+                                   struct mysql_conn *conn)
+{
+    const uint64_t most = mysql_conn_count(conn, "SELECT @@max_connections");
+
+    return most > 0 &&
+           mysql_conn_exec(conn,
+                           "SHOW GLOBAL STATUS LIKE 'Threads_connected'") &&
+           mysql_conn_number(conn, "Value") >= most &&
+           mysql_group_has_crowded_out(database);
+}
+
+/* A standby retries once a second, and clients that reconnect sooner would fill the server again.
+ * The caller's barrier stops their writes before they commit. */
+static void keep_room(const struct database *database, struct mysql_conn *conn)
+{
+    const uint64_t until = budget_within_ms(database, BUDGET_WAIT, ROOM_MS);
+
+    while (mysql_sync_standbys(conn) == 0 && ocf_now_ms() < until &&
+           mysql_clients_end(conn,
+                             MYSQL_CLIENTS_ALL
+                             " AND user<>'" MYSQL_LOGIN_USER
+                             "' AND state LIKE 'Waiting for%lock'",
+                             budget_end_ms(database, BUDGET_WAIT)))
+        poll(NULL, 0, PAUSE_MS);
+}
+
 void mysql_read_only_unblock(const struct database *database,
                              struct mysql_conn *conn, bool grants)
 {
-    if (!(grants || is_copy_blocked(conn)) ||
+    const bool full = is_standby_crowded_out(database, conn);
+    struct mysql_conn *barrier;
+
+    if (!(full || grants || is_copy_blocked(conn)) ||
         mysql_tail_must_wait(database, conn) != 0)
         return;
     ocf_log(database->ocf, LOG_WARNING,
             "commits wait for a standby (sync_strict), whose %s waits for "
             "them: disconnecting the clients",
-            grants ? "account" : "copy");
-    mysql_conn_close(kill_writers(
-        database, conn,
-        MYSQL_CLIENTS_ALL " AND command<>'clone' AND (user<>'" MYSQL_LOGIN_USER
-                          "' OR " MYSQL_CLIENTS_WAITING ")",
-        true));
+            full     ? "connection"
+            : grants ? "account"
+                     : "copy");
+    barrier = kill_writers(database, conn,
+                           MYSQL_CLIENTS_ALL
+                           " AND command<>'clone' AND (user<>'" MYSQL_LOGIN_USER
+                           "' OR " MYSQL_CLIENTS_WAITING ")",
+                           true);
+    if (full && barrier != NULL)
+        keep_room(database, conn);
+    mysql_conn_close(barrier);
 }
 
 static bool may_retry(const struct database *database,
