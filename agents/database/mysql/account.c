@@ -112,9 +112,9 @@ int mysql_account_login_at(const struct database *database,
     return 0;
 }
 
-static struct mysql_conn *open_node(const struct database *database,
-                                    bool clones, const char *donor,
-                                    struct mysql_conn_failure *failure)
+struct mysql_conn *mysql_account_open(const struct database *database,
+                                      bool clones, const char *donor,
+                                      struct mysql_conn_failure *failure)
 {
     char user[MYSQL_USER_BYTES], password[MYSQL_PASSWORD_BYTES];
     struct mysql_conn_target target = {
@@ -144,7 +144,7 @@ struct mysql_conn *mysql_account_open_donor(const struct database *database,
 {
     struct mysql_conn_failure failure;
 
-    return open_node(database, clones, donor, &failure);
+    return mysql_account_open(database, clones, donor, &failure);
 }
 
 /* MariaDB admits an expired password, and refuses each statement. */
@@ -154,7 +154,7 @@ bool mysql_account_is_denied(const struct database *database, const char *node,
     struct mysql_conn *conn;
 
     failure->refusal = 0;
-    conn = open_node(database, false, node, failure);
+    conn = mysql_account_open(database, false, node, failure);
     if (conn != NULL && !mysql_conn_exec(conn, "SELECT 1")) {
         failure->refusal = mysql_conn_errno(conn);
         snprintf(failure->why, sizeof failure->why,

@@ -44,7 +44,13 @@ int mysql_account_login_at(const struct database *database,
                            struct mysql_conn *conn, const char *node,
                            struct mysql_account_login *login);
 
-/* Logs in to that node with the account for CLONE or for replication, within a few seconds. NULL on failure. */
+/* Logs in to that node with the account for CLONE or for replication, within a few seconds. NULL on failure,
+ * which it describes if it has tried. */
+struct mysql_conn *mysql_account_open(const struct database *database,
+                                      bool clones, const char *donor,
+                                      struct mysql_conn_failure *failure);
+
+/* The same for a caller that can go on without. */
 struct mysql_conn *mysql_account_open_donor(const struct database *database,
                                             bool clones, const char *donor);
 

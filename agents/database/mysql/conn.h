@@ -40,6 +40,9 @@ struct mysql_conn_target {
     uint64_t deadline_ms;        /* on the clock of ocf_now_ms */
 };
 
+/* The text of error 1040. A standby's report with it asks the primary for room: see group.h. */
+#define MYSQL_SERVER_FULL "Too many connections"
+
 struct mysql_conn_failure {
     unsigned refusal; /* the server's error number; 0: it did not answer */
     bool hopeless;    /* the client library is missing */

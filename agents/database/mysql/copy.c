@@ -280,7 +280,8 @@ static void report_progress(const struct mysql_session *session,
     else
         snprintf(progress, sizeof progress, "copied %" PRIu64 " MB%s", done,
                  by);
-    if (smallfile_read_line(dir, "previous", cause, sizeof cause))
+    if (smallfile_read_line(dir, "previous", cause, sizeof cause) &&
+        (done == 0 || strstr(cause, MYSQL_SERVER_FULL) == NULL))
         database_trouble(session->database, "%s; the last copy failed: %s",
                          progress, cause);
     else if (session->database->trouble[0] == '\0')

@@ -6,6 +6,7 @@
 #include "agents/common/instance.h"
 #include "agents/common/paths.h"
 #include "agents/database/flow/record_store.h"
+#include "agents/database/mysql/conn.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/support/budget.h"
 
@@ -42,11 +43,12 @@ bool mysql_group_has_crowded_out(const struct database *database)
     if (record_store_group.read(&store, &record) == 0 &&
         record_store_group.read_health(&store, &record, health) == 0) {
         for (size_t i = 0; i < record.count; i++)
-            found |= strstr(health[i].why, "Too many connections") != NULL &&
+            found |= strstr(health[i].why, MYSQL_SERVER_FULL) != NULL &&
                      strcmp(record.nodes[i].name, database->self) != 0 &&
                      record.nodes[i].delay_s == 0 &&
                      mysql_param_acknowledges(
-                         database->ocf, record.nodes[i].name, database->self);
+                         database->ocf, record.nodes[i].name, database->self) &&
+                     !mysql_group_misses(database, record.nodes[i].name);
     }
     record_store_close(&store);
     return found;

@@ -80,6 +80,7 @@ static bool count_mysql(struct mysql_conn *conn, const char *theirs,
 static int compare(const struct mysql_session *session, const char *donor,
                    struct writes *writes)
 {
+    struct mysql_conn_failure failure = {.why = "no answer"};
     struct mysql_conn *remote;
     bool known;
 
@@ -88,8 +89,9 @@ static int compare(const struct mysql_session *session, const char *donor,
         return database_trouble(session->database,
                                 "cannot query the server: %s",
                                 mysql_conn_error(session->conn));
-    remote = mysql_account_open_donor(
-        session->database, !mysql_conn_is_mariadb(session->conn), donor);
+    remote = mysql_account_open(session->database,
+                                !mysql_conn_is_mariadb(session->conn), donor,
+                                &failure);
     known = remote != NULL && mysql_dialect_state(remote);
     mysql_conn_set_deadline(session->conn, session->database->deadline_ms);
     if (known && mysql_conn_is_mariadb(session->conn))
@@ -100,9 +102,10 @@ static int compare(const struct mysql_session *session, const char *donor,
                             writes);
     mysql_conn_close(remote);
     return known ? 0
-                 : database_trouble(session->database,
-                                    "cannot log in at %s, to compare the data",
-                                    donor);
+                 : database_trouble(
+                       session->database,
+                       "cannot log in at %s, to compare the data: %s", donor,
+                       failure.why);
 }
 
 int mysql_kept_writes_is_behind(void *context, const char *node,

@@ -117,18 +117,20 @@ static bool is_standby_crowded_out(const struct database *database,
            mysql_group_has_crowded_out(database);
 }
 
-/* A standby retries once a second, and clients that reconnect sooner would fill the server again.
- * The caller's barrier stops their writes before they commit. */
-static void keep_room(const struct database *database, struct mysql_conn *conn)
+/* A standby or its copy retries about once a second, and clients that reconnect sooner would fill the
+ * server again. The caller's barrier stops their writes before they commit. */
+static void keep_room(const struct database *database, struct mysql_conn *conn,
+                      uint64_t standbys)
 {
     const uint64_t until = budget_within_ms(database, BUDGET_WAIT, ROOM_MS);
 
-    while (mysql_sync_standbys(conn) == 0 && ocf_now_ms() < until &&
-           mysql_clients_end(conn,
-                             MYSQL_CLIENTS_ALL
-                             " AND user<>'" MYSQL_LOGIN_USER
-                             "' AND state LIKE 'Waiting for%lock'",
-                             budget_end_ms(database, BUDGET_WAIT)))
+    while (
+        mysql_sync_standbys(conn) <= standbys && ocf_now_ms() < until &&
+        mysql_clients_end(conn,
+                          MYSQL_CLIENTS_ALL
+                          " AND command<>'clone' AND user<>'" MYSQL_LOGIN_USER
+                          "' AND state LIKE 'Waiting for%lock'",
+                          budget_end_ms(database, BUDGET_WAIT)))
         poll(NULL, 0, PAUSE_MS);
 }
 
@@ -136,6 +138,7 @@ void mysql_read_only_unblock(const struct database *database,
                              struct mysql_conn *conn, bool grants)
 {
     const bool full = is_standby_crowded_out(database, conn);
+    const uint64_t standbys = mysql_sync_standbys(conn);
     struct mysql_conn *barrier;
 
     if (!(full || grants || is_copy_blocked(conn)) ||
@@ -153,7 +156,7 @@ void mysql_read_only_unblock(const struct database *database,
                            "' OR " MYSQL_CLIENTS_WAITING ")",
                            true);
     if (full && barrier != NULL)
-        keep_room(database, conn);
+        keep_room(database, conn, standbys);
     mysql_conn_close(barrier);
 }
 

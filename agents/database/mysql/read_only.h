@@ -49,7 +49,7 @@ bool mysql_read_only_release(const struct database *database,
 bool mysql_read_only_clear(const struct database *database,
                            struct mysql_conn *conn, uint64_t term);
 
-/* For a primary whose commits wait for ever, as no standby is connected. If they hold up a
+/* For a primary whose commits wait for ever, as too few standbys are connected. If they hold up a
  * copy that it sends, have locked the `grants`, or leave no connection for a standby, kills them
  * in the same way. The server stays read-write. */
 void mysql_read_only_unblock(const struct database *database,

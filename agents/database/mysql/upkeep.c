@@ -96,7 +96,7 @@ static int tend_primary(struct mysql_session *session,
     const bool held = are_grants_held(session, status);
 
     probe_acks(session, status);
-    if (status->acks > 0 && status->ackers == 0 &&
+    if (status->ackers < status->acks &&
         status->waits_ms >= DRIVER_PATIENCE_MS &&
         ocf_number(ocf, DATABASE_STRICT) != 0)
         mysql_read_only_unblock(session->database, conn, held);
