@@ -1,5 +1,6 @@
 #include "agents/database/mysql/account.h"
 
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -22,6 +23,8 @@
 
 enum {
     DONOR_MS = 3000,
+    FULL_MS = 6000,
+    FULL_PAUSE_MS = 500,
     STAMP_BYTES = NODES_MAX * NODES_NAME_BYTES + 64 + CLUSTER_SECRET_ID_BYTES
 };
 
@@ -112,9 +115,9 @@ int mysql_account_login_at(const struct database *database,
     return 0;
 }
 
-struct mysql_conn *mysql_account_open(const struct database *database,
-                                      bool clones, const char *donor,
-                                      struct mysql_conn_failure *failure)
+static struct mysql_conn *open_node(const struct database *database,
+                                    bool clones, const char *donor,
+                                    struct mysql_conn_failure *failure)
 {
     char user[MYSQL_USER_BYTES], password[MYSQL_PASSWORD_BYTES];
     struct mysql_conn_target target = {
@@ -144,7 +147,23 @@ struct mysql_conn *mysql_account_open_donor(const struct database *database,
 {
     struct mysql_conn_failure failure;
 
-    return mysql_account_open(database, clones, donor, &failure);
+    return open_node(database, clones, donor, &failure);
+}
+
+struct mysql_conn *mysql_account_await_donor(const struct database *database,
+                                             bool clones, const char *donor,
+                                             struct mysql_conn_failure *failure)
+{
+    const uint64_t until = budget_within_ms(database, BUDGET_QUICK, FULL_MS);
+    struct mysql_conn *conn;
+
+    *failure = (struct mysql_conn_failure){.why = "no password is known"};
+    /* A last try without time would replace the cause. */
+    while ((conn = open_node(database, clones, donor, failure)) == NULL &&
+           strstr(failure->why, MYSQL_SERVER_FULL) != NULL &&
+           ocf_now_ms() + FULL_PAUSE_MS + FULL_PAUSE_MS < until)
+        poll(NULL, 0, FULL_PAUSE_MS);
+    return conn;
 }
 
 /* MariaDB admits an expired password, and refuses each statement. */
@@ -154,7 +173,7 @@ bool mysql_account_is_denied(const struct database *database, const char *node,
     struct mysql_conn *conn;
 
     failure->refusal = 0;
-    conn = mysql_account_open(database, false, node, failure);
+    conn = open_node(database, false, node, failure);
     if (conn != NULL && !mysql_conn_exec(conn, "SELECT 1")) {
         failure->refusal = mysql_conn_errno(conn);
         snprintf(failure->why, sizeof failure->why,

@@ -44,15 +44,14 @@ int mysql_account_login_at(const struct database *database,
                            struct mysql_conn *conn, const char *node,
                            struct mysql_account_login *login);
 
-/* Logs in to that node with the account for CLONE or for replication, within a few seconds. NULL on failure,
- * which it describes if it has tried. */
-struct mysql_conn *mysql_account_open(const struct database *database,
-                                      bool clones, const char *donor,
-                                      struct mysql_conn_failure *failure);
-
-/* The same for a caller that can go on without. */
+/* Logs in to that node with the account for CLONE or for replication, within a few seconds. NULL on failure. */
 struct mysql_conn *mysql_account_open_donor(const struct database *database,
                                             bool clones, const char *donor);
+
+/* The same, but waits for a full primary's next monitor, which may make room (read_only.h). */
+struct mysql_conn *mysql_account_await_donor(
+    const struct database *database, bool clones, const char *donor,
+    struct mysql_conn_failure *failure);
 
 /* Whether that node denies the replication account (mysql_conn_is_denial), and why. */
 bool mysql_account_is_denied(const struct database *database, const char *node,

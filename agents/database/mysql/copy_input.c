@@ -212,6 +212,7 @@ static void add_option(struct buf *text, const char *name, const char *value)
 static int write_options(const struct mysql_session *session, const char *donor)
 {
     char plugins[MYSQL_PATH_BYTES];
+    struct mysql_conn_failure failure;
     struct mysql_conn *remote;
     struct buf text = {0};
 
@@ -231,7 +232,8 @@ static int write_options(const struct mysql_session *session, const char *donor)
     if (mysql_paths_option(session->ocf, "early_plugin_load", plugins))
         add_option(&text, "early_plugin_load", plugins);
     /* If the donor does not answer, CLONE will say why. */
-    remote = mysql_account_open_donor(session->database, true, donor);
+    remote =
+        mysql_account_await_donor(session->database, true, donor, &failure);
     if (remote != NULL)
         add_variables(remote, add_option, "Variable_name IN (" COMPARED ")",
                       &text);

@@ -80,7 +80,7 @@ static bool count_mysql(struct mysql_conn *conn, const char *theirs,
 static int compare(const struct mysql_session *session, const char *donor,
                    struct writes *writes)
 {
-    struct mysql_conn_failure failure = {.why = "no answer"};
+    struct mysql_conn_failure failure;
     struct mysql_conn *remote;
     bool known;
 
@@ -89,11 +89,15 @@ static int compare(const struct mysql_session *session, const char *donor,
         return database_trouble(session->database,
                                 "cannot query the server: %s",
                                 mysql_conn_error(session->conn));
-    remote = mysql_account_open(session->database,
-                                !mysql_conn_is_mariadb(session->conn), donor,
-                                &failure);
+    remote = mysql_account_await_donor(session->database,
+                                       !mysql_conn_is_mariadb(session->conn),
+                                       donor, &failure);
     known = remote != NULL && mysql_dialect_state(remote);
     mysql_conn_set_deadline(session->conn, session->database->deadline_ms);
+    if (remote == NULL)
+        return database_trouble(session->database,
+                                "cannot log in at %s, to compare the data: %s",
+                                donor, failure.why);
     if (known && mysql_conn_is_mariadb(session->conn))
         known = count_mariadb(session->conn,
                               mysql_conn_text(remote, "all_gtids"), writes);
@@ -102,10 +106,8 @@ static int compare(const struct mysql_session *session, const char *donor,
                             writes);
     mysql_conn_close(remote);
     return known ? 0
-                 : database_trouble(
-                       session->database,
-                       "cannot log in at %s, to compare the data: %s", donor,
-                       failure.why);
+                 : database_trouble(session->database,
+                                    "cannot compare the data with %s", donor);
 }
 
 int mysql_kept_writes_is_behind(void *context, const char *node,
