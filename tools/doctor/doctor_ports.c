@@ -168,7 +168,7 @@ static bool read_report(json_t *result, const struct group *group,
 }
 
 /* A report may be from a moment when the other server was restarting, as at the end of a copy. So
- * a refusal counts only in the next one. */
+ * a refusal counts only in the next one. A node's own copy may delay that. */
 static void take_reports(json_t *result, const struct group *group,
                          const struct port *port, const char *run_dir,
                          bool tried)
@@ -187,8 +187,9 @@ static void take_reports(json_t *result, const struct group *group,
             refused |= strstr(tree_get_text(finding, "text"),
                               knock_error_text(ECONNREFUSED)) != NULL;
         json_decref(draft);
-        if (refused)
-            reports_await(group, run_dir, member);
+        if (refused && !reports_await(group, run_dir, member) &&
+            rules_match(member, MEMBER_COPYING))
+            continue;
         if (!answers || !read_report(result, group, port, run_dir, from, tried))
             return;
     }

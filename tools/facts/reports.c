@@ -439,7 +439,7 @@ void reports_refresh(const struct group *group, const char *run_dir,
                      group->name, REFRESH_MS / 1000);
 }
 
-void reports_await(const struct group *group, const char *run_dir,
+bool reports_await(const struct group *group, const char *run_dir,
                    const json_t *member)
 {
     const char *before = stored(group, member, "details");
@@ -457,6 +457,7 @@ void reports_await(const struct group *group, const char *run_dir,
                 strcmp(text_at(reply, 0), before) == 0;
         freeReplyObject(reply);
     }
+    return !waits;
 }
 
 void reports_inspect(const struct group *group, const char *run_dir,

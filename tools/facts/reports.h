@@ -84,8 +84,9 @@ void reports_set_lag(json_t *member, int64_t bytes, int64_t transactions,
 void reports_refresh(const struct group *group, const char *run_dir,
                      bool settings);
 
-/* Waits up to 15 s for a monitor of that member after the one whose details the group has. */
-void reports_await(const struct group *group, const char *run_dir,
+/* Waits up to 15 s for a monitor of that member after the one whose details the group has. False if that
+ * time has run out. */
+bool reports_await(const struct group *group, const char *run_dir,
                    const json_t *member);
 
 /* Has all nodes check their preconditions and settings, and takes the results. It waits for a
