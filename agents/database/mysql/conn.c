@@ -91,15 +91,23 @@ static int await(my_socket handle, my_bool reads, int timeout_ms)
     return budget_poll(handle, reads ? POLLIN : POLLOUT, deadline);
 }
 
+/* A client that has asked for TLS has an error of its own, which quotes the server's. */
+bool mysql_conn_is_full(uint64_t error, const char *text)
+{
+    return error == 1040 ||
+           (error == CR_CONNECTION_ERROR && strstr(text, ": 1040 - ") != NULL);
+}
+
 /* libmariadb reports a timeout in `await` as a lost connection. */
 static const char *error_text(const struct mysql_conn *conn)
 {
-    unsigned error = library.mysql_errno(conn->mysql);
+    const unsigned error = library.mysql_errno(conn->mysql);
+    const char *text = library.mysql_error(conn->mysql);
 
     if (ocf_now_ms() >= deadline &&
         (error == CR_SERVER_LOST || error == CR_SERVER_GONE_ERROR))
         return "no answer in time";
-    return library.mysql_error(conn->mysql);
+    return mysql_conn_is_full(error, text) ? MYSQL_SERVER_FULL : text;
 }
 
 static void free_result(struct mysql_conn *conn)

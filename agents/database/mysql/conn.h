@@ -40,8 +40,12 @@ struct mysql_conn_target {
     uint64_t deadline_ms;        /* on the clock of ocf_now_ms */
 };
 
-/* The text of error 1040. A standby's report with it asks the primary for room: see group.h. */
+/* What the agent reports for error 1040, whatever the server's lc_messages. A standby's report with it
+ * asks the primary for room: see group.h. */
 #define MYSQL_SERVER_FULL "Too many connections"
+
+/* Whether that error of a client, or of a standby's replication, is the server's 1040. */
+bool mysql_conn_is_full(uint64_t error, const char *text);
 
 struct mysql_conn_failure {
     unsigned refusal; /* the server's error number; 0: it did not answer */

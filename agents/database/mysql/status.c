@@ -92,6 +92,11 @@ static void diagnose(const struct database *database, struct mysql_conn *conn,
                  filter, mariadb ? "=''" : "=()");
     else if (mysql_conn_number(conn, "Last_SQL_Errno") != 0)
         snprintf(text, size, "cannot apply a transaction: %.225s", sql_error);
+    else if (!mysql_source_runs(conn, "IO") &&
+             mysql_conn_is_full(mysql_conn_number(conn, "Last_IO_Errno"),
+                                error))
+        snprintf(text, size, "cannot connect to %s: " MYSQL_SERVER_FULL,
+                 status->source);
     else if (!mysql_source_runs(conn, "IO") && *error != '\0')
         snprintf(text, size, "%s", error);
     else if (status->stopped)
