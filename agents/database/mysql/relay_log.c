@@ -15,14 +15,15 @@
 
 enum { PAUSE_MS = 5, BLOCKED_MS = 1000, LISTED_EVENTS = 256, HEAD_EVENTS = 16 };
 
-/* Whether `text` names a transaction that is applied, as in "BEGIN GTID 0-1-7". */
+/* Whether `text` names a transaction that is applied, as in "BEGIN GTID 0-1-7". A translated error
+ * may have no space on either side of the number. */
 static bool names_applied(const char *text, const struct position *applied)
 {
     char gtid[MYSQL_GTID_BYTES];
     struct position named;
 
-    text = strstr(text, "GTID ");
-    return text != NULL && sscanf(text, "GTID %63s", gtid) == 1 &&
+    text = strstr(text, "GTID");
+    return text != NULL && sscanf(text, "GTID %63[-0-9]", gtid) == 1 &&
            mysql_position_parse(gtid, "", &named) &&
            position_has(applied, &named);
 }
