@@ -213,7 +213,7 @@ static bool find_start(struct mysql_conn *conn, struct scan *scan)
 }
 
 /* Continues after the error "An attempt was made to binlog GTID 0-1-7 which ...", if that transaction
- * is applied. */
+ * is applied. Such a one is refused before its rows, whose errors begin with a table's name. */
 static bool skip_applied(struct mysql_conn *conn, uint64_t until_ms)
 {
     struct position applied;
@@ -222,6 +222,8 @@ static bool skip_applied(struct mysql_conn *conn, uint64_t until_ms)
     if (!mysql_dialect_state(conn) || !mysql_dialect_position(conn, &applied) ||
         !mysql_conn_exec(conn, "SHOW SLAVE STATUS") ||
         mysql_conn_number(conn, "Last_SQL_Errno") != MYSQL_OUT_OF_ORDER ||
+        strstr(mysql_conn_text(conn, "Last_SQL_Error"), "Could not execute") !=
+            NULL ||
         !names_applied(mysql_conn_text(conn, "Last_SQL_Error"), &applied))
         return false;
     scan_begin(&scan, conn, "Relay_Log_File", "Relay_Log_Pos");
