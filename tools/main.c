@@ -192,7 +192,7 @@ int main(int argc, char **argv)
     memcpy(line.rows, help_options, sizeof help_options);
     read_options(&line, argc, argv, "+:hV");
     /* "help COMMAND", "COMMAND --help" */
-    if (optind < argc && strcmp(argv[optind], "help") == 0) {
+    while (optind < argc && strcmp(argv[optind], "help") == 0) {
         line.given[HELP_HELP] = "";
         argc -= optind, argv += optind;
         read_options(&line, argc, argv, "+:hV");

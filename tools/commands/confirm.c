@@ -12,13 +12,17 @@ bool confirm_name(const struct call *call, const char *kind, const char *name)
         printf("To continue, type the name of the %s: ", kind);
         fflush(stdout);
         given = fgets(line, sizeof line, stdin);
+        if (given == NULL)
+            putchar('\n');
+        fflush(stdout);
         line[strcspn(line, "\n")] = '\0';
     }
     if (given != NULL && strcmp(given, name) == 0)
         return true;
     if (given == NULL)
-        command_error("the name of the %s was not typed; nothing was changed",
-                      kind);
+        command_error("the name of the %s was not typed; nothing was changed. "
+                      "In a script, add --confirm=%s",
+                      kind, name);
     else
         command_error(
             "'%.100s' is not the name of the %s, '%s'; nothing was changed",

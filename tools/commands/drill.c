@@ -39,7 +39,8 @@ static const struct usage_option options[OPTIONS] = {
                        "password in $HOTWARM_PASSWORD."},
     [DATABASE] = {.name = "database",
                   .value = "DBNAME",
-                  .text = "PostgreSQL's database for the scratch table.",
+                  .text = "PostgreSQL's database for the scratch table, with "
+                          "--login.",
                   .fallback = "postgres"},
     [TIMEOUT] = {.name = "timeout",
                  .value = "SECONDS",
@@ -66,6 +67,9 @@ struct recovery {
 };
 
 #define IS(drill, fault) tree_is((drill)->result, "fault", fault)
+#define CHANGED                                                                \
+    "the cluster has changed meanwhile, so no fault was caused; see hotwarm "  \
+    "status"
 #define FAIL(...) report_failure(false, __VA_ARGS__)
 #define RESULT(key) tree_get_text(drill->result, key)
 #define BEFORE(key) tree_get_text(drill->before, key)
@@ -204,7 +208,7 @@ static int check_cluster(struct drill *drill, json_t *cluster)
     if (tree_has(drill->survey, "refusal"))
         return REFUSE("%s", SURVEY("refusal"));
     if (!tree_has(drill->survey, "target"))
-        return REFUSE("the cluster has changed");
+        return REFUSE(CHANGED);
     if (IS(drill, "fence") &&
         !(fencing_is_enabled(cluster) && fencing_has_means(cluster)))
         return REFUSE("the cluster has no fencing; see hotwarm doctor");
@@ -396,7 +400,7 @@ static bool is_as_planned(struct drill *drill)
     json_decref(cluster);
     if (move_is_interrupted())
         return FAIL("interrupted; no fault was caused");
-    return safe && (same || FAIL("the cluster has changed"));
+    return safe && (same || FAIL(CHANGED));
 }
 
 static int perform(struct drill *drill)
@@ -454,6 +458,9 @@ static void print(const json_t *result)
         text_plain("The client ran on the new primary, so ARP was not tested.");
     if (*to != '\0')
         text_plain("The primary is %s.", to);
+    if (tree_is(result, "verdict", "possible"))
+        text_plain("The address and the login were not tried. The drill does "
+                   "that before it causes the fault.");
     text_plain("Result: %s", tree_get_text(result, "verdict"));
 }
 

@@ -302,9 +302,10 @@ static void print(const json_t *result)
     text_paragraph(quorate ? TEXT_GOOD : TEXT_BAD, "Cluster ", "%s%s%s %s.",
                    tree_get_text(result, "name"),
                    tree_is(result, "name", "") ? "" : " ",
-                   !live     ? "does not run on"
-                   : quorate ? "has quorum, as seen from"
-                             : "has NO QUORUM, as seen from",
+                   !live && geteuid() != 0 ? "does not answer this user on"
+                   : !live                 ? "does not run on"
+                   : quorate               ? "has quorum, as seen from"
+                                           : "has NO QUORUM, as seen from",
                    tree_get_text(result, "local"));
     print_nodes(result, "online", TEXT_GOOD);
     print_nodes(result, "standby", TEXT_DOUBTFUL);
