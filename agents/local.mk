@@ -178,6 +178,8 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/vip/neighbour.c agents/vip/neighbour.h \
 	agents/vip/netlink.c agents/vip/netlink.h \
 	agents/vip/roster.c agents/vip/roster.h \
+	agents/vip/syn_forward.c agents/vip/syn_forward.h \
+	agents/vip/syn_queue.c agents/vip/syn_queue.h \
 	agents/vip/tap.c agents/vip/tap.h \
 	agents/vip/vip.c \
 	agents/vip/vip_follow.c agents/vip/vip_follow.h \

@@ -192,14 +192,19 @@ static uint16_t ask_neighbour(uint16_t type, const struct address *address)
     return state;
 }
 
-/* TCP does not repeat a packet that waits for a neighbour, and fails if that entry expires or is
+/* No announcement updates the entry while the address is here, so it would later lead this node's clients
+ * to a holder before the last.
+ *
+ * TCP does not repeat a packet that waits for a neighbour, and fails if that entry expires or is
  * deleted. A resolved entry lets it go, and the repetition stays on this node. */
-static void release_local_clients(const struct address *address)
+static void forget_earlier_holder(const struct address *address)
 {
-    if (ask_neighbour(RTM_GETNEIGH, address) != NUD_INCOMPLETE)
-        return;
-    ask_neighbour(RTM_NEWNEIGH, address);
-    ask_neighbour(RTM_DELNEIGH, address);
+    const uint16_t state = ask_neighbour(RTM_GETNEIGH, address);
+
+    if (state == NUD_INCOMPLETE)
+        ask_neighbour(RTM_NEWNEIGH, address);
+    if (state != NUD_NONE && (state & (NUD_PERMANENT | NUD_NOARP)) == 0)
+        ask_neighbour(RTM_DELNEIGH, address);
 }
 
 int address_add(const struct address *address)
@@ -229,7 +234,7 @@ int address_add(const struct address *address)
     const int code = netlink_ask(&ask, NETLINK_ROUTE, NULL, NULL);
 
     if (code == 0)
-        release_local_clients(address);
+        forget_earlier_holder(address);
     return code;
 }
 
@@ -282,6 +287,7 @@ struct route {
     struct ip to;
     uint32_t table;
     bool gateway;
+    struct ip via; /* that gateway, if there is only one */
 };
 
 struct route_search {
@@ -309,6 +315,9 @@ static int take_part(const struct nlattr *attr, void *data)
         route->table = mnl_attr_get_u32(attr);
         break;
     case RTA_GATEWAY:
+        take_ip(&route->via, attr);
+        route->gateway = true;
+        break;
     case RTA_VIA:
     case RTA_MULTIPATH:
         route->gateway = true;
@@ -367,4 +376,36 @@ int address_network(const struct ip *ip, int iface, unsigned prefix,
     } while (code == EINTR);
     *network = search.best.network;
     return code == 0 && network->prefix == 0 ? ENETUNREACH : code;
+}
+
+struct gateway_search {
+    int iface;
+    struct buf *found;
+};
+
+static void take_gateway(const struct nlmsghdr *message, void *data)
+{
+    const struct gateway_search *search = data;
+    const struct ip *known = (const void *)search->found->data;
+    struct route route = {0};
+
+    mnl_attr_parse(message, sizeof(struct rtmsg), take_part, &route);
+    if (route.via.family == 0 || route.network.iface != search->iface)
+        return;
+    for (size_t i = 0; i < search->found->len / sizeof *known; i++) {
+        if (ip_equal(&known[i], &route.via))
+            return;
+    }
+    buf_bytes(search->found, &route.via, sizeof route.via);
+}
+
+void address_gateways(int family, int iface, struct buf *gateways)
+{
+    struct gateway_search search = {.iface = iface, .found = gateways};
+    struct netlink ask;
+    struct rtmsg *body =
+        netlink_begin(&ask, RTM_GETROUTE, NLM_F_DUMP, sizeof *body);
+
+    body->rtm_family = (uint8_t)family;
+    netlink_ask(&ask, NETLINK_ROUTE, take_gateway, &search);
 }

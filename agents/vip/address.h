@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "agents/vip/ip.h"
+#include "lib/buf.h"
 
 enum { ADDRESS_FOR_EVER = UINT32_MAX, ADDRESS_LISTED_MAX = 8 };
 
@@ -72,5 +73,8 @@ struct network {
  * does, as with IPaddr2. 0; ENETUNREACH when there is none; or errno. */
 int address_network(const struct ip *ip, int iface, unsigned prefix,
                     struct network *network);
+
+/* Adds a struct ip for each router to which a route leads by the interface of that index. */
+void address_gateways(int family, int iface, struct buf *gateways);
 
 #endif

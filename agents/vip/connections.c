@@ -8,6 +8,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agents/vip/address.h"
 #include "agents/vip/netlink.h"
@@ -30,7 +31,9 @@ struct search {
     uint16_t own_port; /* not 0: of this end */
     bool silent;       /* only those that get no answer */
     bool abandoned;    /* none if the node has `own` */
-    struct buf found;  /* of struct inet_diag_msg */
+    connections_choice *choose;
+    void *data;
+    struct buf found; /* of struct inet_diag_msg */
 };
 
 /* A program that listens for IPv6 gets IPv4 connections too, as ::ffff:a.b.c.d. */
@@ -43,6 +46,41 @@ static struct ip ip_of(const struct inet_diag_msg *socket,
 
     memcpy(ip.bytes, mapped ? words + 3 : words, ip_len(&ip));
     return ip;
+}
+
+static struct peer client_of(const struct inet_diag_msg *socket)
+{
+    struct ip host = ip_of(socket, socket->id.idiag_dst);
+    struct peer peer = {.port = ntohs(socket->id.idiag_dport),
+                        .own_port = ntohs(socket->id.idiag_sport)};
+
+    memcpy(peer.host, host.bytes, sizeof peer.host);
+    return peer;
+}
+
+static int take_info(const struct nlattr *attr, void *info)
+{
+    if (mnl_attr_get_type(attr) == INET_DIAG_INFO)
+        memcpy(info, mnl_attr_get_payload(attr),
+               MIN(mnl_attr_get_payload_len(attr), sizeof(struct tcp_info)));
+    return MNL_CB_OK;
+}
+
+/* A handshake has no tcp_info, and so counts as not quiet. */
+static bool is_chosen(const struct search *search,
+                      const struct nlmsghdr *message)
+{
+    const struct inet_diag_msg *socket = mnl_nlmsg_get_payload(message);
+    const struct peer peer = client_of(socket);
+    struct tcp_info info = {0};
+
+    mnl_attr_parse(message, sizeof *socket, take_info, &info);
+    return search->choose(
+        &peer,
+        socket->idiag_rqueue > 0
+            ? 0
+            : MIN(info.tcpi_last_data_recv, info.tcpi_last_data_sent),
+        info.tcpi_last_data_sent <= info.tcpi_last_data_recv, search->data);
 }
 
 static void take_socket(const struct nlmsghdr *message, void *data)
@@ -58,7 +96,8 @@ static void take_socket(const struct nlmsghdr *message, void *data)
                                search->uid == socket->idiag_uid)) &&
         (search->own_port == 0 ||
          search->own_port == ntohs(socket->id.idiag_sport)) &&
-        (!search->silent || socket->idiag_retrans >= SILENT_RETRANSMISSIONS))
+        (!search->silent || socket->idiag_retrans >= SILENT_RETRANSMISSIONS) &&
+        (search->choose == NULL || is_chosen(search, message)))
         buf_bytes(&search->found, socket, sizeof *socket);
 }
 
@@ -81,6 +120,8 @@ static int find(struct mnl_socket *diag, struct search *search)
     int code;
 
     body->idiag_states = search->states;
+    if (search->choose != NULL)
+        body->idiag_ext = 1U << (INET_DIAG_INFO - 1);
     code = netlink_ask_on(diag, &ask, take_socket, search);
     body->sdiag_family = AF_INET6;
     /* The kernel may have no IPv6. */
@@ -125,6 +166,18 @@ int connections_end(const struct ip *ip, unsigned *ended)
     return end_all(&(struct search){.states = CONNECTED, .own = ip}, ended);
 }
 
+int connections_end_chosen(const struct ip *ip, connections_choice *choose,
+                           void *data, unsigned *ended)
+{
+    struct search search = {.states =
+                                1U << TCP_SYN_RECV | 1U << TCP_ESTABLISHED,
+                            .own = ip,
+                            .choose = choose,
+                            .data = data};
+
+    return end_all(&search, ended);
+}
+
 int connections_end_abandoned(const struct ip *ip, unsigned *ended)
 {
     struct search search = {.states = CONNECTED, .own = ip, .abandoned = true};
@@ -135,12 +188,18 @@ int connections_end_abandoned(const struct ip *ip, unsigned *ended)
 int connections_end_clients(const struct ip *ip, unsigned *ended)
 {
     /* In the other states, the client knows of the end. */
-    struct search search = {.states = 1U << TCP_SYN_SENT |
-                                      1U << TCP_ESTABLISHED |
-                                      1U << TCP_FIN_WAIT1 | 1U << TCP_FIN_WAIT2,
-                            .other = ip};
+    struct search open = {.states = 1U << TCP_ESTABLISHED |
+                                    1U << TCP_FIN_WAIT1 | 1U << TCP_FIN_WAIT2,
+                          .other = ip};
+    struct search opening = {
+        .states = 1U << TCP_SYN_SENT, .own = ip, .other = ip};
+    unsigned more = 0;
+    int code = end_all(&open, ended);
 
-    return end_all(&search, ended);
+    if (code == 0)
+        code = end_all(&opening, &more);
+    *ended += more;
+    return code;
 }
 
 int connections_abort(uid_t uid, const struct ip *host, uint16_t port, bool all)
@@ -193,15 +252,31 @@ int connections_list(struct mnl_socket *diag, const struct ip *ip,
     const struct inet_diag_msg *sockets = (const void *)search.found.data;
 
     for (size_t i = 0; i < search.found.len / sizeof *sockets; i++) {
-        struct ip host = ip_of(&sockets[i], sockets[i].id.idiag_dst);
-        struct peer peer = {.port = ntohs(sockets[i].id.idiag_dport),
-                            .own_port = ntohs(sockets[i].id.idiag_sport)};
+        const struct peer peer = client_of(&sockets[i]);
 
-        memcpy(peer.host, host.bytes, sizeof peer.host);
         each(&peer, data);
     }
     buf_free(&search.found);
     return code;
+}
+
+void connections_list_opening(struct mnl_socket *diag, const struct ip *ip,
+                              struct buf *peers)
+{
+    struct search search = {.states = 1U << TCP_SYN_SENT, .other = ip};
+
+    find(diag, &search);
+    const struct inet_diag_msg *sockets = (const void *)search.found.data;
+
+    for (size_t i = 0; i < search.found.len / sizeof *sockets; i++) {
+        struct ip host = ip_of(&sockets[i], sockets[i].id.idiag_src);
+        struct peer peer = {.port = ntohs(sockets[i].id.idiag_sport),
+                            .own_port = ntohs(sockets[i].id.idiag_dport)};
+
+        memcpy(peer.host, host.bytes, sizeof peer.host);
+        buf_bytes(peers, &peer, sizeof peer);
+    }
+    buf_free(&search.found);
 }
 
 static void take_state(const struct nlmsghdr *message, void *open)

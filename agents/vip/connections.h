@@ -11,10 +11,19 @@
  * 0; EOPNOTSUPP when the kernel cannot (CONFIG_INET_DIAG_DESTROY); or errno. */
 int connections_end(const struct ip *ip, unsigned *ended);
 
-/* Likewise, unless the node has the address. It may get it at any moment. */
+/* `quiet_ms` counts from the last data in either direction. `answered`: this node has sent those. */
+typedef bool connections_choice(const struct peer *peer, uint64_t quiet_ms,
+                                bool answered, void *data);
+
+/* As connections_end, those that neither end has closed and that `choose` accepts. */
+int connections_end_chosen(const struct ip *ip, connections_choice *choose,
+                           void *data, unsigned *ended);
+
+/* As connections_end, unless the node has the address. It may get it at any moment. */
 int connections_end_abandoned(const struct ip *ip, unsigned *ended);
 
-/* Likewise, those of programs on this node that have connected to `ip`. */
+/* Likewise, those of programs on this node that have connected to `ip`. One that is still connecting is
+ * left to reach the next holder, unless it has `ip` as its own end too. */
 int connections_end_clients(const struct ip *ip, unsigned *ended);
 
 /* Likewise, that user's connection between the two ports of `peer`, if the other end has not
@@ -36,7 +45,12 @@ int connections_list(struct mnl_socket *diag, const struct ip *ip,
                      void (*each)(const struct peer *peer, void *data),
                      void *data);
 
-/* Whether it is one of them. This does not walk the kernel's table. */
+/* Adds a struct peer for each client on this node that waits for `ip` to answer its SYN. */
+struct buf;
+void connections_list_opening(struct mnl_socket *diag, const struct ip *ip,
+                              struct buf *peers);
+
+/* Whether a client is among those of connections_list. This does not walk the kernel's table. */
 bool connections_is_open(struct mnl_socket *diag, const struct ip *ip,
                          int iface, const struct peer *peer);
 

@@ -13,6 +13,7 @@
 #include "agents/vip/address.h"
 #include "agents/vip/announce.h"
 #include "agents/vip/connections.h"
+#include "agents/vip/neighbour.h"
 #include "agents/vip/netlink.h"
 #include "agents/vip/tap.h"
 
@@ -33,12 +34,15 @@ static const unsigned WAKE_PAUSES_MS[ROSTER_WAKES] = {50,  70,   100,  400,
 struct custody {
     const char *resource;
     struct roster *roster;
+    struct syn_forward *forward;
     struct held held;
     struct ip ip;
+    unsigned network_prefix;
     struct mnl_socket *changes, *sockets;
     struct tap tap;
     int tap_error;
-    bool usable; /* clients can be reached from it */
+    bool usable;  /* clients can be reached from it */
+    bool arrived; /* it has come, or can be used again, since the last sweep */
     pid_t restorer;
     unsigned attempt;
     size_t swept_count;
@@ -92,6 +96,7 @@ static void inspect(struct custody *custody, uint64_t now_ms)
     netns_return(home);
     if (custody->usable && !was_usable) {
         roster_inherit(custody->roster);
+        custody->arrived = true;
         custody->restore_ms = now_ms;
     } else if (misplaced) {
         custody->restore_ms = MIN(custody->restore_ms, now_ms + GRACE_MS);
@@ -117,20 +122,37 @@ static bool can_be_woken(const struct custody *custody, const struct peer *peer)
     return memcmp(peer->host, custody->ip.bytes, ip_len(&custody->ip)) != 0;
 }
 
+static void note_neighbour(const struct custody *custody,
+                           const struct peer *peer)
+{
+    struct ip own = custody->ip, other = {.family = own.family};
+
+    memcpy(other.bytes, peer->host, sizeof other.bytes);
+    ip_host_bits(&own, custody->network_prefix, false);
+    ip_host_bits(&other, custody->network_prefix, false);
+    if (ip_equal(&own, &other))
+        roster_neighbour(custody->roster, peer);
+}
+
 /* False: there is more, and the kernel may have dropped some. */
 static bool read_tap(struct custody *custody, uint64_t now_ms)
 {
     struct peer peer;
 
+    /* A SYN has to be queued before its connection's end can remove it. */
+    syn_forward_read(custody->forward, now_ms);
     for (size_t i = 0; i < BATCH_MAX; i++) {
         enum tap_segment segment = tap_read(&custody->tap, &peer);
 
         if (segment == TAP_NONE)
             return true;
-        if (segment == TAP_OPENING && can_be_woken(custody, &peer))
+        if (segment == TAP_OPENING && can_be_woken(custody, &peer)) {
             roster_opening(custody->roster, &peer, now_ms);
-        else if (segment == TAP_CLOSING)
+            note_neighbour(custody, &peer);
+        } else if (segment == TAP_CLOSING) {
             roster_closing(custody->roster, &peer, now_ms);
+            syn_forward_drop(custody->forward, &peer);
+        }
     }
     return false;
 }
@@ -149,8 +171,71 @@ static void on_socket(const struct peer *peer, void *data)
 {
     const struct custody *custody = data;
 
-    if (can_be_woken(custody, peer))
-        roster_found(custody->roster, peer);
+    if (!can_be_woken(custody, peer))
+        return;
+    roster_found(custody->roster, peer);
+    note_neighbour(custody, peer);
+}
+
+/* --- its neighbours --- */
+
+struct asking {
+    const struct ip *from;
+    struct iface iface;
+    int fd;
+};
+
+static void ask(const uint8_t *host, void *data)
+{
+    const struct asking *asking = data;
+    struct ip ip = {.family = asking->from->family};
+    struct neighbour_frame frame;
+
+    memcpy(ip.bytes, host, sizeof ip.bytes);
+    neighbour_question(&frame, &asking->iface, &ip, asking->from);
+    neighbour_send(asking->fd, &asking->iface, &frame);
+}
+
+/* Returns a socket, or -1. The caller closes it when no client waits, because that takes long. */
+static int ask_neighbours(const struct custody *custody)
+{
+    struct asking asking = {.from = &custody->ip, .fd = -1};
+    struct buf gateways = {0};
+    int home;
+
+    if (netns_visit(custody->held.place.netns, &home) != 0)
+        return -1;
+    address_gateways(custody->ip.family, custody->tap.iface, &gateways);
+    if (iface_find(NULL, custody->tap.iface, &asking.iface) != 0 ||
+        !iface_has_neighbours(&asking.iface) ||
+        announce_is_filtered(&asking.iface, &custody->ip) ||
+        neighbour_open(&asking.iface, custody->ip.family, &asking.fd) != 0)
+        asking.fd = -1;
+    netns_return(home);
+    if (asking.fd >= 0) {
+        const struct ip *routers = (const void *)gateways.data;
+
+        tap_enlarge(asking.fd);
+        for (size_t i = 0; i < gateways.len / sizeof *routers; i++)
+            ask(routers[i].bytes, &asking);
+        roster_list_neighbours(custody->roster, ask, &asking);
+    }
+    buf_free(&gateways);
+    return asking.fd;
+}
+
+/* --- waking --- */
+
+/* This node drops its own clients' SYNs when the old holder passes them on, because they have its address
+ * as their source. But Linux repeats a SYN at once after an answer that does not fit. */
+static void hasten_local_clients(const struct custody *custody)
+{
+    struct buf clients = {0};
+
+    connections_list_opening(custody->sockets, &custody->ip, &clients);
+    tap_wake(&custody->tap, (const void *)clients.data,
+             clients.len / sizeof(struct peer), 0);
+    buf_free(&clients);
 }
 
 /* If a client has not answered, the node's firewall may remember an earlier connection between
@@ -172,6 +257,9 @@ static void sweep(struct custody *custody)
 {
     struct roster *roster = custody->roster;
     struct buf sleepers = {0};
+    const int asked = custody->arrived || custody->attempt == ANNOUNCING_ATTEMPT
+                          ? ask_neighbours(custody)
+                          : -1;
     int code =
         connections_list(custody->sockets, &custody->ip, on_socket, custody);
     bool again = roster_sweep(roster, &sleepers);
@@ -181,6 +269,11 @@ static void sweep(struct custody *custody)
         custody->attempt = 0;
     wake(custody, (const void *)sleepers.data, count);
     buf_free(&sleepers);
+    if (custody->arrived && custody->held.follows)
+        hasten_local_clients(custody);
+    custody->arrived = false;
+    if (asked >= 0)
+        close(asked);
     if (roster->inherited && again)
         syslog(LOG_INFO, "%s: resetting %zu earlier connections to %s",
                custody->resource, count, custody->held.place.ip);
@@ -248,19 +341,24 @@ uint64_t custody_step(struct custody *custody, struct pollfd fds[CUSTODY_FDS])
 }
 
 struct custody *custody_begin(const char *resource, const struct held *held,
-                              struct roster *roster)
+                              struct roster *roster,
+                              struct syn_forward *forward)
 {
+    struct network network;
     struct custody *custody = malloc(sizeof *custody);
     int home, code;
 
     if (custody == NULL)
         return NULL;
-    /* It begins as usable, because the agent has announced it. */
+    /* It begins as usable, because the agent announces it. */
     *custody = (struct custody){.resource = resource,
                                 .roster = roster,
+                                .forward = forward,
                                 .held = *held,
+                                .network_prefix = held->prefix,
                                 .tap.fd = -1,
                                 .usable = true,
+                                .arrived = true,
                                 .restore_ms = UINT64_MAX};
     ip_parse(held->place.ip, &custody->ip);
     code = netns_visit(held->place.netns, &home);
@@ -271,6 +369,11 @@ struct custody *custody_begin(const char *resource, const struct held *held,
                          &custody->changes);
     if (code == 0)
         code = netlink_open(NETLINK_SOCK_DIAG, 0, &custody->sockets);
+    /* The address may have a longer prefix than its network. */
+    if (code == 0 &&
+        address_network(&custody->ip, (int)if_nametoindex(held->place.nic), 0,
+                        &network) == 0)
+        custody->network_prefix = MIN(held->prefix, network.prefix);
     netns_return(home);
     if (code != 0) {
         custody_end(custody);

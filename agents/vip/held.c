@@ -16,7 +16,7 @@
 #include "lib/buf.h"
 
 enum { PAUSE_MS = 2 };
-enum { IP, NIC, NETNS, PREFIX, SECONDARY, SINCE, FIELDS };
+enum { IP, NIC, NETNS, PREFIX, SECONDARY, SINCE, FOLLOWS, FIELDS };
 
 static const char *note_of(const char *resource, char path[PATH_MAX])
 {
@@ -66,10 +66,11 @@ int held_keep(const struct ocf *ocf, const struct held *held)
     if (code != 0 && code != EALREADY)
         return code;
     if (held_recall(ocf_instance(ocf), &old) && old.prefix == held->prefix &&
-        is_same(&old.place, place))
+        old.follows == held->follows && is_same(&old.place, place))
         return 0;
-    buf_printf(&text, "%s/%s/%s/%u/%d/%" PRIu64, place->ip, place->nic,
-               place->netns, held->prefix, held->secondary, held->since_ms);
+    buf_printf(&text, "%s/%s/%s/%u/%d/%" PRIu64 "/%d", place->ip, place->nic,
+               place->netns, held->prefix, held->secondary, held->since_ms,
+               held->follows);
     buf_u8(&text, 0);
     /* Another resource's stop may remove the directory at any time. */
     do {
@@ -92,16 +93,18 @@ bool held_recall(const char *resource, struct held *held)
         callback_load(note_of(resource, path), &text) ? buf_text(&text) : NULL;
     while (rest != NULL && count < FIELDS)
         fields[count++] = strsep(&rest, "/");
-    if (count == FIELDS) {
+    /* Version 1.0 wrote one field less. */
+    if (count >= FOLLOWS) {
         snprintf(place->ip, sizeof place->ip, "%s", fields[IP]);
         snprintf(place->nic, sizeof place->nic, "%s", fields[NIC]);
         snprintf(place->netns, sizeof place->netns, "%s", fields[NETNS]);
         held->prefix = (unsigned)strtoul(fields[PREFIX], NULL, 10);
         held->secondary = *fields[SECONDARY] == '1';
         held->since_ms = strtoull(fields[SINCE], NULL, 10);
+        held->follows = count > FOLLOWS && *fields[FOLLOWS] == '1';
     }
     buf_free(&text);
-    return count == FIELDS;
+    return count >= FOLLOWS;
 }
 
 void held_lock(const struct ocf *ocf)

@@ -1,8 +1,8 @@
 /* held: what the agent tells the node's keeper (keeper.h) of the addresses that are here.
  *
  * WHAT
- *      RUN_DIR/.addresses/RESOURCE   "IP/NIC/NETNS/PREFIX/SECONDARY/SINCE", from the first
- *                                    announcement until the address has been removed
+ *      RUN_DIR/.addresses/RESOURCE   "IP/NIC/NETNS/PREFIX/SECONDARY/SINCE/FOLLOWS", from its
+ *                                    arrival until the address has been removed
  *      RUN_DIR/RESOURCE.restore      the callback that puts it back, until a stop begins
  */
 #ifndef HOTWARM_AGENTS_VIP_HELD_H
@@ -20,6 +20,7 @@ struct held {
     unsigned prefix;
     bool secondary; /* IPv4: another address of its network was there first */
     uint64_t since_ms; /* tells one stay from the next */
+    bool follows;      /* it comes only to a node whose database serves */
 };
 
 /* Returns `path`. */

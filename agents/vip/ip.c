@@ -110,3 +110,22 @@ void ip_host_bits(struct ip *ip, unsigned prefix, bool set)
             ip->bytes[bit / 8] &= (uint8_t)~mask;
     }
 }
+
+uint32_t ip_sum(const uint8_t *bytes, size_t len)
+{
+    uint32_t sum = 0;
+
+    for (size_t i = 0; i < len; i++)
+        sum += (uint32_t)bytes[i] << (i % 2 == 0 ? 8 : 0);
+    return sum;
+}
+
+void ip_put_checksum(uint8_t *bytes, size_t len, size_t at, uint32_t sum)
+{
+    bytes[at] = bytes[at + 1] = 0;
+    sum += ip_sum(bytes, len);
+    while (sum > UINT16_MAX)
+        sum = (sum & UINT16_MAX) + (sum >> 16);
+    bytes[at] = (uint8_t)(~sum >> 8);
+    bytes[at + 1] = (uint8_t)~sum;
+}

@@ -55,4 +55,10 @@ bool ip_is_loopback(const struct ip *ip);
 /* Sets all bits behind the first `prefix`, or clears them. */
 void ip_host_bits(struct ip *ip, unsigned prefix, bool set);
 
+/* The sum of 16-bit words from which an Internet checksum is made. */
+uint32_t ip_sum(const uint8_t *bytes, size_t len);
+
+/* Writes the checksum of these bytes into them, `at` that offset. `sum` is that of a pseudo-header, or 0. */
+void ip_put_checksum(uint8_t *bytes, size_t len, size_t at, uint32_t sum);
+
 #endif

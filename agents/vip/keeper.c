@@ -33,6 +33,7 @@ enum {
     NICE = -10
 };
 enum { NOTES, EXCHANGE, OWN_FDS };
+enum { KEPT_FDS = CUSTODY_FDS + SYN_FORWARD_FDS };
 
 struct kept {
     char resource[NAME_MAX + 1];
@@ -40,7 +41,10 @@ struct kept {
     struct roster roster;
     struct custody *custody; /* NULL: it is not here */
     struct held held;        /* its last stay */
-    bool has_sockets;        /* perhaps, from that stay */
+    struct syn_forward
+        *forward; /* from that stay, if it follows a database; or NULL */
+    struct syn_forward *retired; /* is ended once the clients have been woken */
+    bool has_sockets;            /* perhaps, from that stay */
 };
 
 struct keeper {
@@ -49,14 +53,14 @@ struct keeper {
     uint64_t lazy_ms;
     size_t count, turn;
     struct kept *kept[ADDRESSES_MAX];
-    struct pollfd fds[OWN_FDS + ADDRESSES_MAX * CUSTODY_FDS];
+    struct pollfd fds[OWN_FDS + ADDRESSES_MAX * KEPT_FDS];
 };
 
 /* --- the addresses --- */
 
 static struct pollfd *fds_of(struct keeper *keeper, size_t index)
 {
-    return &keeper->fds[OWN_FDS + index * CUSTODY_FDS];
+    return &keeper->fds[OWN_FDS + index * KEPT_FDS];
 }
 
 /* NULL: there is no room. */
@@ -70,7 +74,7 @@ static struct kept *find_or_add(struct keeper *keeper, const char *resource,
 
         if (ip_equal(&other->ip, ip) && strcmp(other->resource, resource) == 0)
             return other;
-        if (other->custody == NULL &&
+        if (other->custody == NULL && other->forward == NULL &&
             (!other->has_sockets || keeper->count == ADDRESSES_MAX) &&
             other->roster.entries.count == 0)
             kept = other;
@@ -89,6 +93,19 @@ static struct kept *find_or_add(struct keeper *keeper, const char *resource,
     return kept;
 }
 
+/* Any other address may come before its service listens, which would refuse the SYNs that TCP repeats
+ * later. */
+static struct syn_forward *begin_forwarding(const struct kept *kept)
+{
+    struct syn_forward *forward =
+        kept->held.follows ? syn_forward_begin(&kept->held) : NULL;
+
+    if (kept->held.follows && forward == NULL && errno != 0)
+        syslog(LOG_WARNING, "%s: cannot pass new connections to %s on: %s",
+               kept->resource, kept->held.place.ip, strerror(errno));
+    return forward;
+}
+
 static void take(struct keeper *keeper, const char *resource)
 {
     struct held held;
@@ -101,7 +118,10 @@ static void take(struct keeper *keeper, const char *resource)
     if (kept != NULL && kept->custody == NULL) {
         kept->held = held;
         kept->has_sockets = true;
-        kept->custody = custody_begin(kept->resource, &held, &kept->roster);
+        kept->retired = kept->forward;
+        kept->forward = begin_forwarding(kept);
+        kept->custody =
+            custody_begin(kept->resource, &held, &kept->roster, kept->forward);
     }
     if (kept == NULL || kept->custody == NULL)
         syslog(LOG_WARNING, "%s: cannot watch %s: %s", resource, held.place.ip,
@@ -249,25 +269,45 @@ static bool goes_on(const struct keeper *keeper)
     return is_needed(keeper->dir) && flock(fd, LOCK_EX | LOCK_NB) == 0;
 }
 
+/* Returns when to call again. */
+static uint64_t tend(struct kept *kept, struct pollfd fds[KEPT_FDS])
+{
+    uint64_t due_ms = UINT64_MAX, forward_ms = 0;
+
+    if (kept->custody != NULL) {
+        due_ms = custody_step(kept->custody, fds);
+    } else {
+        end_old_sockets(kept);
+        for (size_t i = 0; i < CUSTODY_FDS; i++)
+            fds[i].fd = -1;
+    }
+    syn_forward_end(kept->retired);
+    kept->retired = NULL;
+    if (kept->forward != NULL)
+        forward_ms = syn_forward_step(kept->forward, kept->custody != NULL,
+                                      fds + CUSTODY_FDS);
+    if (forward_ms != 0)
+        return MIN(due_ms, forward_ms);
+    syn_forward_end(kept->forward);
+    kept->forward = NULL;
+    for (size_t i = CUSTODY_FDS; i < KEPT_FDS; i++)
+        fds[i].fd = -1;
+    return due_ms;
+}
+
 static void step(struct keeper *keeper)
 {
     uint64_t due_ms = ocf_now_ms() + IDLE_MS, next_ms, now_ms;
 
     deadman_arm(HUNG_MS);
     for (size_t i = 0; i < keeper->count; i++) {
-        if (keeper->kept[i]->custody != NULL) {
-            next_ms = custody_step(keeper->kept[i]->custody, fds_of(keeper, i));
-            due_ms = MIN(due_ms, next_ms);
-        } else {
-            end_old_sockets(keeper->kept[i]);
-            for (size_t fd = 0; fd < CUSTODY_FDS; fd++)
-                fds_of(keeper, i)[fd].fd = -1;
-        }
+        next_ms = tend(keeper->kept[i], fds_of(keeper, i));
+        due_ms = MIN(due_ms, next_ms);
     }
     next_ms = share(keeper);
     due_ms = MIN(due_ms, next_ms);
     now_ms = ocf_now_ms();
-    poll(keeper->fds, OWN_FDS + keeper->count * CUSTODY_FDS,
+    poll(keeper->fds, OWN_FDS + keeper->count * KEPT_FDS,
          due_ms > now_ms ? (int)(due_ms - now_ms) : 0);
     if (keeper->fds[NOTES].revents != 0)
         read_notes(keeper);

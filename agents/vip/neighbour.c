@@ -67,18 +67,15 @@ static bool is_arp_claim(const struct ip *ip, const uint8_t *bytes, size_t len)
 
 /* --- neighbour discovery --- */
 
-static uint16_t checksum(const struct neighbour_frame *frame)
+/* Source and destination are in it, and stand just before the message. */
+static void put_checksum(struct neighbour_frame *frame)
 {
-    const uint8_t *icmp = frame->bytes + ICMP_AT;
+    uint8_t *icmp = frame->bytes + ICMP_AT;
     size_t len = frame->len - ICMP_AT;
-    uint32_t sum = IPPROTO_ICMPV6 + (uint32_t)len;
 
-    /* Source and destination are in it, and stand just before the message. */
-    for (const uint8_t *at = icmp - 2 * IP_BYTES; at < icmp + len; at += 2)
-        sum += (uint32_t)(at[0] << 8 | at[1]);
-    while (sum > 0xffff)
-        sum = (sum & 0xffff) + (sum >> 16);
-    return htons((uint16_t)~sum);
+    ip_put_checksum(icmp, len, offsetof(struct icmp6_hdr, icmp6_cksum),
+                    ip_sum(icmp - 2 * IP_BYTES, 2 * IP_BYTES) + IPPROTO_ICMPV6 +
+                        (uint32_t)len);
 }
 
 /* Ethernet has an address for each multicast group. */
@@ -102,7 +99,6 @@ static void discovery(struct neighbour_frame *frame, const struct iface *iface,
                              .ip6_nxt = IPPROTO_ICMPV6,
                              .ip6_hlim = HOPS};
     size_t option_len = (2 + iface->hardware_len + 7) / 8 * 8;
-    uint16_t sum;
 
     *frame = (struct neighbour_frame){.family = AF_INET6};
     multicast_to(frame, iface, to);
@@ -120,8 +116,7 @@ static void discovery(struct neighbour_frame *frame, const struct iface *iface,
         memcpy(at + 2, iface->hardware, iface->hardware_len);
         frame->len += option_len;
     }
-    sum = checksum(frame);
-    memcpy(frame->bytes + ICMP_AT + 2, &sum, sizeof sum);
+    put_checksum(frame);
 }
 
 static bool is_advertisement(const struct ip *ip, const uint8_t *bytes,
@@ -226,6 +221,8 @@ int neighbour_send(int fd, const struct iface *iface,
         uint8_t room[IFACE_HARDWARE_MAX];
     } to = {.address = socket_address(iface, frame->family)};
 
+    if (frame->is_ip && frame->family == AF_INET)
+        to.address.sll_protocol = htons(ETH_P_IP);
     memcpy((uint8_t *)&to + offsetof(struct sockaddr_ll, sll_addr), frame->to,
            iface->hardware_len);
     return sendto(fd, frame->bytes, frame->len, 0, (const struct sockaddr *)&to,

@@ -31,6 +31,7 @@ enum { NEIGHBOUR_FRAME_MAX = 128 };
 
 struct neighbour_frame {
     int family;
+    bool is_ip; /* no such sentence, but a packet that is passed on */
     uint8_t to[IFACE_HARDWARE_MAX]; /* hardware address */
     size_t len;
     uint8_t bytes[NEIGHBOUR_FRAME_MAX]; /* behind the hardware's header */

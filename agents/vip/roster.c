@@ -154,6 +154,30 @@ void roster_closing(struct roster *roster, const struct peer *peer,
     add_young(roster, entry, now_ms);
 }
 
+static bool is_neighbour(const struct roster_entry *entry)
+{
+    return entry->peer.port == 0 && entry->peer.own_port == 0;
+}
+
+void roster_neighbour(struct roster *roster, const struct peer *peer)
+{
+    struct peer host = *peer;
+
+    host.port = host.own_port = 0;
+    roster_found(roster, &host);
+}
+
+void roster_list_neighbours(const struct roster *roster,
+                            void (*each)(const uint8_t *host, void *data),
+                            void *data)
+{
+    for (const struct roster_entry *entry = NULL;
+         (entry = next(roster, entry)) != NULL;) {
+        if (is_neighbour(entry) && !entry->ended)
+            each(entry->peer.host, data);
+    }
+}
+
 uint64_t roster_settle(struct roster *roster, uint64_t now_ms,
                        bool (*is_open)(const struct peer *peer, void *data),
                        void *data)
@@ -202,6 +226,11 @@ bool roster_sweep(struct roster *roster, struct buf *sleepers)
         entry->found = false;
         if (!missing)
             continue;
+        if (is_neighbour(entry)) {
+            if (++entry->misses >= ROSTER_NEIGHBOUR_SWEEPS)
+                end(roster, entry);
+            continue;
+        }
         last = ++entry->misses >= (entry->foreign ? ROSTER_WAKES : MISSES);
         if (entry->foreign || (last && !entry->closing))
             buf_bytes(sleepers, &entry->peer, sizeof entry->peer);

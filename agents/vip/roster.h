@@ -5,6 +5,9 @@
  *   ROSTER_YOUNG_MS. A holder that has no socket for an entry wakes the client, and then tells
  *   all to forget it. So any node may repeat what it knows: a stale entry costs a few packets.
  *
+ *   An entry with both ports 0 stands for a host in the address' own network that has connected in the
+ *   last ROSTER_NEIGHBOUR_SWEEPS, and so may still have the holder's hardware address.
+ *
  *   News are records: u8 1 (open) or 0 (ended), the client's address, u16 its port, u16 ours.
  *
  * INVARIANTS (tests/unit/agents/vip/test_roster.c)
@@ -28,7 +31,8 @@
 enum {
     ROSTER_MAX = 131072,
     ROSTER_YOUNG_MS = 25,
-    ROSTER_WAKES = 8 /* of a client of an earlier holder */
+    ROSTER_WAKES = 8, /* of a client of an earlier holder */
+    ROSTER_NEIGHBOUR_SWEEPS = 250
 };
 
 struct roster {
@@ -54,7 +58,15 @@ void roster_opening(struct roster *roster, const struct peer *peer,
 void roster_closing(struct roster *roster, const struct peer *peer,
                     uint64_t now_ms);
 
-/* Makes news of these. A client that has sent a FIN may still wait, so `is_open` is asked. Returns
+/* That client is a host in the address' own network. */
+void roster_neighbour(struct roster *roster, const struct peer *peer);
+
+/* Calls `each` with every such host. */
+void roster_list_neighbours(const struct roster *roster,
+                            void (*each)(const uint8_t *host, void *data),
+                            void *data);
+
+/* Makes news of the openings and closings. A client that has sent a FIN may still wait, so `is_open` is asked. Returns
  * when to call again; UINT64_MAX: there is no need. */
 uint64_t roster_settle(struct roster *roster, uint64_t now_ms,
                        bool (*is_open)(const struct peer *peer, void *data),

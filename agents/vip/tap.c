@@ -44,6 +44,12 @@ static void enlarge(int fd, int forced, int limited)
         setsockopt(fd, SOL_SOCKET, limited, &bytes, sizeof bytes);
 }
 
+void tap_enlarge(int fd)
+{
+    enlarge(fd, SO_RCVBUFFORCE, SO_RCVBUF);
+    enlarge(fd, SO_SNDBUFFORCE, SO_SNDBUF);
+}
+
 int tap_open(struct tap *tap, const struct ip *ip, int iface)
 {
     /* Only an IPv4 socket sees the IP header. */
@@ -71,8 +77,7 @@ int tap_open(struct tap *tap, const struct ip *ip, int iface)
         close(fd);
         return code;
     }
-    enlarge(fd, SO_RCVBUFFORCE, SO_RCVBUF);
-    enlarge(fd, SO_SNDBUFFORCE, SO_SNDBUF);
+    tap_enlarge(fd);
     tap->fd = fd;
     return 0;
 }
@@ -100,15 +105,6 @@ enum tap_segment tap_read(const struct tap *tap, struct peer *peer)
     return (tcp.th_flags & TH_SYN) != 0 ? TAP_OPENING : TAP_OTHER;
 }
 
-static uint32_t sum_of(const uint8_t *bytes, size_t len)
-{
-    uint32_t sum = 0;
-
-    for (size_t i = 0; i < len; i++)
-        sum += (uint32_t)bytes[i] << (i % 2 == 0 ? 8 : 0);
-    return sum;
-}
-
 /* Connection tracking may pass numbers that are too old, but none that are too new. Of two
  * numbers that are 2^31 apart, one is too old. */
 static void send_segment(const struct tap *tap, const struct peer *peer,
@@ -122,17 +118,14 @@ static void send_segment(const struct tap *tap, const struct peer *peer,
                          .th_flags = flags,
                          .th_win = htons(WINDOW)};
     uint8_t bytes[sizeof tcp + 1] = {0};
-    uint32_t len = flags == TH_ACK ? sizeof bytes : sizeof tcp, sum;
+    uint32_t len = flags == TH_ACK ? sizeof bytes : sizeof tcp;
     union endpoint to = endpoint(tap, peer->host);
 
     memcpy(bytes, &tcp, sizeof tcp);
-    sum = sum_of(tap->ip.bytes, ip_len(&tap->ip)) +
-          sum_of(peer->host, ip_len(&tap->ip)) + IPPROTO_TCP + len +
-          sum_of(bytes, len);
-    while (sum > UINT16_MAX)
-        sum = (sum & UINT16_MAX) + (sum >> 16);
-    tcp.th_sum = htons((uint16_t)~sum);
-    memcpy(bytes, &tcp, sizeof tcp);
+    ip_put_checksum(bytes, len, offsetof(struct tcphdr, th_sum),
+                    ip_sum(tap->ip.bytes, ip_len(&tap->ip)) +
+                        ip_sum(peer->host, ip_len(&tap->ip)) + IPPROTO_TCP +
+                        len);
     sendto(tap->fd, bytes, len, 0, &to.any, sizeof to);
 }
 

@@ -28,6 +28,9 @@ struct tap {
 /* 0; or errno, and fd is -1. The address has to be on the interface of that index. */
 int tap_open(struct tap *tap, const struct ip *ip, int iface);
 
+/* Gives any socket room for a burst of packets in both directions. */
+void tap_enlarge(int fd);
+
 enum tap_segment { TAP_NONE, TAP_OPENING, TAP_CLOSING, TAP_OTHER };
 
 /* Does not wait. */

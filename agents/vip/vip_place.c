@@ -49,7 +49,8 @@ static void hold(const struct ocf *ocf, const struct vip *vip)
     struct held held = {.place = vip->asked,
                         .prefix = vip->there.prefix,
                         .secondary = (vip->there.flags & IFA_F_SECONDARY) != 0,
-                        .since_ms = ocf_now_ms()};
+                        .since_ms = ocf_now_ms(),
+                        .follows = ocf_given(ocf, VIP_FOLLOWS)};
     int code;
 
     if (!vip->there.marked && !vip->noted)
@@ -284,17 +285,18 @@ static int add(const struct ocf *ocf, struct vip *vip,
                : vip_look_fail(ocf, vip, "could not be added", code);
 }
 
-/* The keeper begins after the first announcement: a client's answer has to come here. */
+/* The keeper begins first. It has to reach the clients that ignore announcements before the old holder,
+ * which hears this one, passes their SYNs on. */
 static void introduce(const struct ocf *ocf, struct vip *vip)
 {
     int64_t more = ocf_number(ocf, VIP_ARP_COUNT) - 1,
             pause_ms = ocf_number(ocf, VIP_ARP_INTERVAL);
 
-    tell(ocf, vip, 1);
     vip->noted = true;
     if (vip_look_find(vip) != 0)
         return;
     hold(ocf, vip);
+    tell(ocf, vip, 1);
     if (more > 0 && ocf_now_ms() + (uint64_t)pause_ms < ocf_deadline_ms(ocf)) {
         poll(NULL, 0, (int)pause_ms);
         tell(ocf, vip, more);

@@ -189,6 +189,35 @@ static void a_record_counts_only_when_it_is_whole(void **state)
     }
 }
 
+static void count_neighbour(const uint8_t *host, void *count)
+{
+    assert_memory_equal(host, client.host, sizeof client.host);
+    ++*(size_t *)count;
+}
+
+static size_t neighbours_of(const struct roster *roster)
+{
+    size_t count = 0;
+
+    roster_list_neighbours(roster, count_neighbour, &count);
+    return count;
+}
+
+static void a_neighbour_is_remembered_for_a_while_and_never_woken(void **state)
+{
+    (void)state;
+    roster_neighbour(&holder, &client);
+    assert_int_equal(news_at(0, true), 1);
+    roster_neighbour(&holder, &client);
+    assert_int_equal(news_at(LATER_MS, true), 0);
+    roster_inherit(&successor);
+    for (size_t i = 0; i < ROSTER_NEIGHBOUR_SWEEPS; i++) {
+        assert_int_equal(neighbours_of(&successor), 1);
+        assert_int_equal(woken_by(&successor), 0);
+    }
+    assert_int_equal(neighbours_of(&successor), 0);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -202,6 +231,7 @@ int main(void)
         TEST(ports_that_are_used_again_stay_known),
         TEST(a_holder_contradicts_late_news_of_an_end),
         TEST(a_restarted_holder_wakes_only_clients_without_a_socket),
+        TEST(a_neighbour_is_remembered_for_a_while_and_never_woken),
         TEST(entries_and_messages_are_bounded),
         TEST(a_record_counts_only_when_it_is_whole),
     };
