@@ -23,6 +23,7 @@ librecord_a_SOURCES = agents/database/flow/keys.h \
 	agents/database/rules/preconditions.def agents/database/mysql/preconditions.def \
 	agents/database/pgsql/preconditions.def agents/database/redis/preconditions.def \
 	agents/database/rules/record.c agents/database/rules/record.h \
+	agents/database/rules/sessions.c agents/database/rules/sessions.h \
 	agents/database/rules/site.c agents/database/rules/site.h \
 	agents/database/rules/state.c agents/database/rules/state.h \
 	agents/database/flow/record_store.c agents/database/flow/record_store.h
@@ -108,6 +109,8 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/flow/failover_fast.c \
 	agents/database/flow/failover_site.c \
 	agents/database/fast/fast.c agents/database/fast/fast.h \
+	agents/database/fast/dismissal.c agents/database/fast/dismissal.h \
+	agents/database/fast/gate.c agents/database/fast/gate.h \
 	agents/database/fast/guard.c agents/database/fast/guard.h \
 	agents/database/fast/guard_ring.c agents/database/fast/guard_ring.h \
 	agents/database/fast/netfilter.c agents/database/fast/netfilter.h \

@@ -67,6 +67,7 @@ struct inventory;
 struct order_step;
 struct retention;
 struct routes;
+struct sessions;
 
 /* --- replication --- */
 
@@ -174,6 +175,12 @@ struct driver {
     /* Makes the server writable. `term` is its site_term_name. Cancels a copy in
      * progress. If work remains once the server takes writes, it may call database_opened. */
     int (*promote)(void *context, uint64_t term);
+
+    /* Before a planned demotion, after `flush`, and every few milliseconds: calls sessions_note
+     * (rules/sessions.h) for each client that uses TCP. False: the server has not answered by
+     * `until_ms`. */
+    bool (*list_sessions)(void *context, struct sessions *sessions,
+                          uint64_t until_ms);
 
     /* --- optional: a standby's backlog --- */
 

@@ -15,6 +15,7 @@
 #include "agents/database/actions/link_answer.h"
 #include "agents/database/actions/link_keeper.h"
 #include "agents/database/fast/fast.h"
+#include "agents/database/fast/gate.h"
 #include "agents/database/fast/resident.h"
 #include "agents/database/fast/step.h"
 #include "agents/database/handback/handback.h"
@@ -111,10 +112,13 @@ static int change(struct ocf *ocf, int (*run)(struct ocf *ocf))
     if ((run == lifecycle_demote || run == lifecycle_stop) &&
         code == OCF_SUCCESS && !role_tell(ocf, ROLE_LOST))
         return OCF_ERR_GENERIC;
-    if (code == OCF_SUCCESS && run == lifecycle_stop)
+    if (code == OCF_SUCCESS && run == lifecycle_stop) {
         fast_end(ocf);
-    else if (code == OCF_SUCCESS)
+        gate_remove(ocf);
+    } else if (code == OCF_SUCCESS) {
+        gate_open(ocf);
         tend_residents(ocf, true);
+    }
     return code;
 }
 

@@ -8,6 +8,7 @@
 
 #include "agents/common/forgotten_role.h"
 #include "agents/common/probe_history.h"
+#include "agents/database/fast/dismissal.h"
 #include "agents/database/fast/fast.h"
 #include "agents/database/node/events.h"
 #include "agents/database/node/halt.h"
@@ -229,6 +230,11 @@ static bool begin_move(struct action *action, const char *node,
     if (failover->driver->flush != NULL)
         failover->driver->flush(failover->driver_context);
     pooler_pause(action);
+    /* A primary that is restarted has usually failed, so its clients are waiting already. */
+    if (is_starting(action->self))
+        dismissal_close_gate(action);
+    else
+        dismissal_run(action);
     role_tell(action->ocf, ROLE_CLOSING);
     action_limit_progress(action, limit_ms);
     /* A successor that Pacemaker does not restart is outdated as well. */
@@ -260,6 +266,7 @@ enum failover_result demotion_close(struct action *action, bool runs,
         if (begin_move(action, node, limit_ms))
             return FAILOVER_DONE;
     } else {
+        dismissal_close_gate(action);
         role_tell(action->ocf, ROLE_CLOSING);
         if (halt_hung(action))
             return FAILOVER_BUSY;

@@ -2,8 +2,8 @@
  *
  * WHAT
  *   In a planned move, the node that Pacemaker has chosen first applies its backlog. Then poolers
- *   are paused (pooler.h). With failover=fast, that node opens while this demotion is still
- *   ending. A server that cannot be made read-only is ended (halt.h).
+ *   are paused (pooler.h), and clients finish their work (dismissal.h). With failover=fast, that
+ *   node opens while this demotion is still ending. A server that cannot be made read-only is ended (halt.h).
  */
 #ifndef HOTWARM_AGENTS_DATABASE_ACTIONS_DEMOTION_H
 #define HOTWARM_AGENTS_DATABASE_ACTIONS_DEMOTION_H

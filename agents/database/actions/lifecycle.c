@@ -12,6 +12,7 @@
 #include "agents/database/actions/demotion.h"
 #include "agents/database/actions/probe.h"
 #include "agents/database/actions/reinit.h"
+#include "agents/database/fast/dismissal.h"
 #include "agents/database/fast/fast.h"
 #include "agents/database/flow/placement.h"
 #include "agents/database/handback/handback.h"
@@ -488,6 +489,8 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
         describe(&action, &program, lags);
     if (code == OCF_DEGRADED_PROMOTED && action.failover.resigns_term != 0)
         incident_keep_reason(ocf);
+    if (result != FAILOVER_FAILED)
+        dismissal_tend_gate(&action);
     contact_tend(&action);
     moves_review(&action, false);
     action_end(&action);

@@ -45,8 +45,7 @@ enum {
     GRANTS_BEFORE_RETRY = 100
 };
 
-/* Runs and frees the commands, as one transaction. */
-static bool run(struct guard *guard, struct buf *commands)
+bool guard_run(struct guard *guard, struct buf *commands)
 {
     const char *error;
     int rc;
@@ -74,9 +73,19 @@ static bool has_rules(struct guard *guard)
 
     memcpy(why, guard->why, sizeof why);
     buf_printf(&commands, "list chain inet %s input", guard->table);
-    found = run(guard, &commands);
+    found = guard_run(guard, &commands);
     memcpy(guard->why, why, sizeof why);
     return found;
+}
+
+const char *guard_table_name(const char *resource, char name[GUARD_WHY_BYTES])
+{
+    snprintf(name, GUARD_WHY_BYTES, "hotwarm_%s", resource);
+    for (char *at = name; *at != '\0'; at++) {
+        if (!isalnum((unsigned char)*at) && strchr("_.-", *at) == NULL)
+            *at = '/';
+    }
+    return name;
 }
 
 bool guard_begin(struct guard *guard, const char *resource)
@@ -99,11 +108,7 @@ bool guard_begin(struct guard *guard, const char *resource)
     if (guard->nft == NULL || library.nft_ctx_buffer_output(guard->nft) != 0 ||
         library.nft_ctx_buffer_error(guard->nft) != 0)
         abort();
-    snprintf(guard->table, sizeof guard->table, "hotwarm_%s", resource);
-    for (char *at = guard->table; *at != '\0'; at++) {
-        if (!isalnum((unsigned char)*at) && strchr("_.-", *at) == NULL)
-            *at = '/';
-    }
+    guard_table_name(resource, guard->table);
     guard->ring =
         (struct guard_ring){.netlink = guard->socket, .table = guard->table};
     guard->until_ring = GRANTS_BEFORE_RING;
@@ -180,8 +185,10 @@ static void add_rules(const struct guard *guard, const char *scope,
     while ((word = strsep(&rest, " ")) != NULL) {
         if (inet_pton(AF_INET, word, &address) == 1) {
             add_jumps("inet", table, "ip daddr", "ip saddr", word, commands);
-            add_jumps("arp", table, "arp daddr ip", "arp saddr ip", word,
-                      commands);
+            /* The node has to hear a successor's announcement, for its own clients. */
+            buf_printf(commands,
+                       "add rule arp %s output arp saddr ip %s jump lease\n",
+                       table, word);
         } else if (inet_pton(AF_INET6, word, &address) == 1) {
             add_jumps("inet", table, "ip6 daddr", "ip6 saddr", word, commands);
         } else if (*word != '\0' && word[strspn(word, "0123456789")] == '\0') {
@@ -262,7 +269,7 @@ static void create_ring(struct guard *guard)
     guard->until_retry = GRANTS_BEFORE_RETRY;
     if (!guard_ring_create(&guard->ring, guard->ms, &commands))
         do_without_ring(guard, "no UDP and packet sockets on lo");
-    else if (!run(guard, &commands))
+    else if (!guard_run(guard, &commands))
         do_without_ring(guard, guard->why);
 }
 
@@ -301,7 +308,7 @@ bool guard_arm(struct guard *guard, uint64_t ms)
     add_tables(guard, &commands);
     if (guard->scope[0] != '\0')
         add_rules(guard, guard->scope, &commands);
-    guard->exists = run(guard, &commands);
+    guard->exists = guard_run(guard, &commands);
     return guard->exists && start_timer(guard);
 }
 
@@ -312,7 +319,7 @@ static bool set_scope(struct guard *guard, const char *scope)
     if (strcmp(scope, guard->scope) == 0)
         return true;
     add_rules(guard, scope, &commands);
-    if (!run(guard, &commands))
+    if (!guard_run(guard, &commands))
         return false;
     snprintf(guard->scope, sizeof guard->scope, "%s", scope);
     guard->enforced = true;
@@ -356,7 +363,7 @@ void guard_remove(struct guard *guard)
     for (unsigned i = 0; i < NETFILTER_FAMILIES; i++)
         buf_printf(&commands, "add table %1$s %2$s\ndelete table %1$s %2$s\n",
                    netfilter_family_name(i), guard->table);
-    if (!run(guard, &commands))
+    if (!guard_run(guard, &commands))
         return;
     guard->exists = guard->enforced = false;
     guard->scope[0] = '\0';
@@ -375,7 +382,7 @@ bool guard_refuse(struct guard *guard, unsigned port)
                "add rule inet %1$s/logins input tcp dport %2$u tcp flags & "
                "(syn | ack) == syn reject with tcp reset\n",
                guard->table, port);
-    return run(guard, &commands);
+    return guard_run(guard, &commands);
 }
 
 void guard_admit(struct guard *guard)
@@ -383,7 +390,7 @@ void guard_admit(struct guard *guard)
     struct buf commands = {0};
 
     buf_printf(&commands, "delete table inet %s/logins", guard->table);
-    run(guard, &commands);
+    guard_run(guard, &commands);
 }
 
 void guard_end(struct guard *guard)

@@ -2,8 +2,8 @@
  *
  * WHAT
  *   Two nftables tables, `inet` and `arp`, named hotwarm_RESOURCE. They drop all packets of
- *   the server's TCP port and of its addresses, in both directions, unless a timer runs that
- *   has been granted:
+ *   the server's TCP port and of its addresses, in both directions, and the ARP packets that those
+ *   addresses send, unless a timer runs that has been granted:
  *
  *      guard_arm     starts a timer    --> the lease is asked for -->    guard_open
  *
@@ -54,8 +54,14 @@ struct guard {
     char why_no_ring[GUARD_WHY_BYTES]; /* a ring has failed, at any time */
 };
 
+/* Returns `name`. */
+const char *guard_table_name(const char *resource, char name[GUARD_WHY_BYTES]);
+
 /* Loads libnftables. Tables that an earlier process has left count as enforced. */
 bool guard_begin(struct guard *guard, const char *resource);
+
+/* Runs and frees commands of nft(8), as one transaction. */
+bool guard_run(struct guard *guard, struct buf *commands);
 
 bool guard_arm(struct guard *guard, uint64_t ms);
 

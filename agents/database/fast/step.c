@@ -10,6 +10,7 @@
 
 #include "agents/common/followers.h"
 #include "agents/common/paths.h"
+#include "agents/database/fast/dismissal.h"
 #include "agents/database/fast/fast.h"
 #include "agents/database/fast/priority.h"
 #include "agents/database/fast/simulation.h"
@@ -161,12 +162,11 @@ static bool can_serve(void *context, const char *primary)
     return why == NULL;
 }
 
-/* In a planned move, clients log in while the server opens, which shortens their wait. */
 static void assume_role(void *context)
 {
     const struct step *step = context;
 
-    role_tell(step->action.ocf, step->took_lease ? ROLE_RESERVED : ROLE_TAKEN);
+    role_tell(step->action.ocf, ROLE_RESERVED);
 }
 
 /* A primary waits for its successor's whole lease. */
@@ -353,15 +353,11 @@ static void find_scope(struct step *step)
     const struct ocf *ocf = step->action.ocf;
     char *scope = step->order.scope;
     const struct database_kind *kind = step->action.kind;
-    void *context = step->action.failover.driver_context;
-    unsigned ports[2] = {0, 0};
+    unsigned ports[2];
     char others[DATABASE_PORTS_BYTES] = "";
     int len;
 
-    if (kind->client_ports != NULL)
-        kind->client_ports(context, ports);
-    else
-        ports[0] = kind->port(context);
+    action_client_ports(&step->action, ports);
     if (kind->other_ports != NULL)
         kind->other_ports(ocf, others);
     len = snprintf(scope, GUARD_SCOPE_BYTES, "%.0u %.0u %.0u %.0u %s", ports[0],
@@ -611,6 +607,9 @@ int step_run(struct ocf *ocf)
         step.order.again = true;
     }
     say(&step.order, sizeof step.order);
+    /* An address that has just joined has started this step, and the next monitor may be seconds away. */
+    if (step.order.final && step.order.server != 0 && !record.ending)
+        dismissal_tend_gate(&step.action);
     ctl_close(step.control);
     action_end(&step.action);
     return OCF_SUCCESS;

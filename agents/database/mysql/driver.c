@@ -7,6 +7,7 @@
 
 #include "agents/database/mysql/accepted.h"
 #include "agents/database/mysql/account.h"
+#include "agents/database/mysql/activity.h"
 #include "agents/database/mysql/adoption.h"
 #include "agents/database/mysql/backlog.h"
 #include "agents/database/mysql/clients.h"
@@ -664,6 +665,7 @@ const struct driver mysql_driver = {.monitor = upkeep_and_report,
                                     .is_behind = mysql_kept_writes_is_behind,
                                     .measure = mysql_site_lag_measure,
                                     .demote = demote,
+                                    .list_sessions = mysql_activity_list,
                                     .drain = mysql_closing_drain,
                                     .stop_receiving =
                                         mysql_backlog_stop_receiving,

@@ -14,6 +14,7 @@ driver_sources += \
 	agents/database/mysql/logging.c agents/database/mysql/logging.h \
 	agents/database/mysql/option_files.c agents/database/mysql/option_files.h \
 	agents/database/mysql/account.c agents/database/mysql/account.h \
+	agents/database/mysql/activity.c agents/database/mysql/activity.h \
 	agents/database/mysql/adoption.c agents/database/mysql/adoption.h \
 	agents/database/mysql/agent.c \
 	agents/database/mysql/backlog.c agents/database/mysql/backlog.h \

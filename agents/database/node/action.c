@@ -128,6 +128,17 @@ static uint64_t since_reopening_ms(const struct ocf *ocf)
     return at_ms < now_ms ? now_ms - at_ms : 1;
 }
 
+void action_client_ports(const struct action *action, unsigned ports[2])
+{
+    void *context = action->failover.driver_context;
+
+    ports[0] = ports[1] = 0;
+    if (action->kind->client_ports != NULL)
+        action->kind->client_ports(context, ports);
+    else
+        ports[0] = action->kind->port(context);
+}
+
 void action_forget_online(struct action *action)
 {
     action->asked = false;

@@ -63,6 +63,9 @@ void action_begin_apart(struct action *action, struct ocf *ocf);
 /* From now on the health has these, which the action frees. */
 void action_take_defects(struct action *action, const struct buf *defects);
 
+/* 0: none. */
+void action_client_ports(const struct action *action, unsigned ports[2]);
+
 /* Which nodes are online is otherwise asked only once in an action. */
 void action_forget_online(struct action *action);
 

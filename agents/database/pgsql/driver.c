@@ -1,6 +1,7 @@
 #include "agents/database/pgsql/driver.h"
 
 #include "agents/database/pgsql/backlog.h"
+#include "agents/database/pgsql/clients.h"
 #include "agents/database/pgsql/demote.h"
 #include "agents/database/pgsql/describe.h"
 #include "agents/database/pgsql/follow.h"
@@ -25,6 +26,7 @@ const struct driver pgsql_driver = {.monitor = pgsql_upgrade_monitor,
                                     .unblock = pgsql_backlog_unblock,
                                     .await_replay = pgsql_backlog_await,
                                     .has_applied = pgsql_backlog_has_applied,
+                                    .list_sessions = pgsql_clients_list,
                                     .flush = pgsql_shutdown_flush,
                                     .drain = pgsql_shutdown_drain,
                                     .close_early = pgsql_shutdown_close_early,

@@ -23,6 +23,7 @@ driver_sources += \
 	agents/database/pgsql/check_databases.c agents/database/pgsql/check_databases.h \
 	agents/database/pgsql/check_node.c agents/database/pgsql/check_node.h \
 	agents/database/pgsql/check_server.c agents/database/pgsql/check_server.h \
+	agents/database/pgsql/clients.c agents/database/pgsql/clients.h \
 	agents/database/pgsql/config.c agents/database/pgsql/config.h \
 	agents/database/pgsql/conn.c agents/database/pgsql/conn.h \
 	agents/database/pgsql/copy.c agents/database/pgsql/copy.h \

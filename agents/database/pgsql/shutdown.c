@@ -64,12 +64,6 @@ void pgsql_shutdown_prepare(struct pgsql_session *session)
                      session->paths.data, PGSQL_SCRIPT_ARCHIVE_S);
 }
 
-void pgsql_shutdown_flush(void *context)
-{
-    if (is_primary(context))
-        checkpoint(context);
-}
-
 /* The shutdown checkpoint follows every commit. */
 static bool has_shutdown_checkpoint(const struct pgsql_session *session,
                                     struct pgsql_libpq *standby)
@@ -164,6 +158,17 @@ static void await_senders(struct pgsql_session *session)
                             "- '0/0' < %" PRIu64 ")",
                             pgsql_session_node_senders(session), lsn))
         poll(NULL, 0, SENDER_PAUSE_MS);
+}
+
+void pgsql_shutdown_flush(void *context)
+{
+    struct pgsql_session *session = context;
+
+    if (!is_primary(session))
+        return;
+    checkpoint(session);
+    if (session->conn != NULL)
+        await_senders(session);
 }
 
 bool pgsql_shutdown_drain(void *context, const char *node)

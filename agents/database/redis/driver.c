@@ -6,6 +6,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "agents/database/redis/clients.h"
 #include "agents/database/redis/copy.h"
 #include "agents/database/redis/describe.h"
 #include "agents/database/redis/inspect.h"
@@ -19,6 +20,8 @@
 
 enum { PAUSE_MS = 10, BACKLOG_TIMEOUT_MS = 20, PRIMARY_TIMEOUT_MS = 5000 };
 enum { RENEW_TIMEOUT_MS = 1000 };
+
+#define CLOSING_MS "1000"
 
 /* Changes the standby's password (account.h), and returns its lag in bytes. While the
  * replication link is up, it is not an error if the primary does not answer. */
@@ -96,6 +99,11 @@ static int demote(void *context)
     if (rc != 0 || redis_observe_is_mid_copy(redis))
         return rc;
     was_primary = redis_observe_is_primary(redis);
+    /* A write that arrives before its client is disconnected then waits, and is not told READONLY. */
+    const bool paused =
+        was_primary &&
+        REDIS_COMMAND(redis->conn, "CLIENT", "PAUSE", CLOSING_MS, "WRITE");
+
     if (!redis_observe_is_isolated(redis) &&
         !redis_replication_stop(redis->conn))
         return redis_session_fail(redis, "cannot make the server read-only");
@@ -105,6 +113,8 @@ static int demote(void *context)
                         "SKIPME", "yes") ||
          !REDIS_COMMAND(redis->conn, "CLIENT", "KILL", "TYPE", "pubsub")))
         return redis_session_fail(redis, "cannot disconnect the clients");
+    if (paused)
+        REDIS_COMMAND(redis->conn, "CLIENT", "UNPAUSE");
     /* No rewrite may begin now: an AOF that changes after a stop counts as foreign. */
     if (redis->database->purpose == DATABASE_TO_STOP &&
         !REDIS_COMMAND(redis->conn, "CONFIG", "SET",
@@ -282,6 +292,7 @@ static int promote(void *context, uint64_t term)
 const struct driver redis_driver = {.monitor = upkeep_and_report,
                                     .inspect = redis_inspect,
                                     .describe = redis_describe,
+                                    .list_sessions = redis_clients_list,
                                     .demote = demote,
                                     .follow = follow,
                                     .fetch = redis_copy_fetch,

@@ -9,6 +9,7 @@ driver_sources += \
 	agents/database/redis/compare.c agents/database/redis/compare.h \
 	agents/database/redis/config.c agents/database/redis/config.h \
 	agents/database/redis/conn.c agents/database/redis/conn.h \
+	agents/database/redis/clients.c agents/database/redis/clients.h \
 	agents/database/redis/copy.c agents/database/redis/copy.h \
 	agents/database/redis/describe.c agents/database/redis/describe.h \
 	agents/database/redis/drill.c \

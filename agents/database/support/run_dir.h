@@ -12,6 +12,7 @@
  *   addresses/NAME    that follower  a link to its address, which the lease guards; while it runs
  *   links/NAME        that follower  a link to "INTERFACE/NETNS" of its address (followers_need_link)
  *   callback          fast           the parameters for steps; while a resident process is wanted
+ *   gate              gate           a note: what its table covers; while there is one
  *   pulse.1           beat           its judgement; until a stop
  *   pulse.parameters  pulse          what that process was started with; until they change
  *   pulse.callback    pulse          all parameters; while it is being started

@@ -1,0 +1,171 @@
+#include "agents/database/fast/gate.h"
+
+#include <arpa/inet.h>
+#include <inttypes.h>
+#include <linux/netlink.h>
+#include <stdio.h>
+#include <string.h>
+#include <syslog.h>
+#include <unistd.h>
+#include <xxhash.h>
+
+#include "agents/database/fast/guard.h"
+#include "agents/database/support/run_dir.h"
+
+#define NOTE "gate"
+#define SET "closed"
+#define SUFFIX "/gate"
+
+/* --- the timer --- */
+
+struct timer {
+    int socket;
+    char table[GUARD_WHY_BYTES + sizeof SUFFIX];
+    struct netfilter_object set;
+};
+
+/* False: this node has made no table. */
+static bool timer_begin(const struct ocf *ocf, struct timer *timer)
+{
+    char text[RUN_DIR_NOTE_BYTES], table[GUARD_WHY_BYTES];
+
+    if (*run_dir_read_note(ocf, NOTE, text) == '\0')
+        return false;
+    snprintf(timer->table, sizeof timer->table, "%s" SUFFIX,
+             guard_table_name(ocf_instance(ocf), table));
+    timer->set = (struct netfilter_object){NETFILTER_INET, timer->table, SET};
+    timer->socket =
+        socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER);
+    return timer->socket >= 0;
+}
+
+/* False: the table is missing. */
+static bool stop_timer(const struct ocf *ocf)
+{
+    struct netfilter_batch batch = {.len = 0};
+    struct timer timer;
+
+    if (!timer_begin(ocf, &timer))
+        return false;
+    const bool exists = netfilter_find_set(timer.socket, timer.set) == 0;
+
+    if (exists && netfilter_find_element(timer.socket, timer.set, 0) == 0) {
+        netfilter_flush_set(&batch, timer.set);
+        netfilter_commit(timer.socket, &batch);
+    }
+    close(timer.socket);
+    return exists;
+}
+
+/* The socket stays open. Closing it would wait for the kernel to clean up after the transaction, and
+ * clients wait from now on. */
+bool gate_close(const struct ocf *ocf, uint64_t ms)
+{
+    struct netfilter_batch batch = {.len = 0};
+    struct timer timer;
+
+    if (!timer_begin(ocf, &timer))
+        return false;
+    netfilter_add_zero(&batch, timer.set, ms);
+    return netfilter_commit(timer.socket, &batch) == 0;
+}
+
+void gate_open(const struct ocf *ocf)
+{
+    stop_timer(ocf);
+}
+
+/* --- the table --- */
+
+/* A reset that answers a SYN is the only one with the sequence number 0 and an acknowledgement. */
+static void add_rules(const char *table, const char *address, unsigned port,
+                      struct buf *commands)
+{
+    const char *ip = strchr(address, ':') != NULL ? "ip6" : "ip";
+    struct in6_addr parsed;
+
+    if (port == 0 ||
+        inet_pton(ip[2] == '6' ? AF_INET6 : AF_INET, address, &parsed) != 1)
+        return;
+    buf_printf(commands,
+               "add rule inet %1$s" SUFFIX " input %2$s daddr %3$s "
+               "tcp dport %4$u tcp flags & (syn | ack) == syn "
+               "meta mark & 0 @" SET " drop\n"
+               "add rule inet %1$s" SUFFIX " output %2$s saddr %3$s "
+               "tcp sport %4$u tcp flags == rst | ack tcp sequence 0 drop\n",
+               table, ip, address, port);
+}
+
+/* Its chains come before that of guard_refuse. */
+static void add_table(const char *table, const struct gate_scope *scope,
+                      struct buf *commands)
+{
+    char addresses[GATE_ADDRESSES_BYTES], *rest = addresses;
+
+    buf_printf(commands,
+               "add table inet %1$s" SUFFIX "\n"
+               "add set inet %1$s" SUFFIX " " SET
+               " { type mark; flags timeout; }\n"
+               "add chain inet %1$s" SUFFIX
+               " input { type filter hook input priority -7; }\n"
+               "add chain inet %1$s" SUFFIX
+               " output { type filter hook output priority -7; }\n",
+               table);
+    memcpy(addresses, scope->addresses, sizeof addresses);
+    for (const char *address; (address = strsep(&rest, " ")) != NULL;) {
+        for (size_t i = 0; i < GATE_PORTS; i++)
+            add_rules(table, address, scope->ports[i], commands);
+    }
+}
+
+/* `scope` NULL: only removes it. */
+static bool replace_table(const struct ocf *ocf, const struct gate_scope *scope)
+{
+    struct guard guard = {.exists = false};
+    struct buf commands = {0};
+    bool done = guard_begin(&guard, ocf_instance(ocf));
+
+    if (!done)
+        return false;
+    buf_printf(&commands,
+               "add table inet %1$s" SUFFIX "\n"
+               "delete table inet %1$s" SUFFIX "\n",
+               guard.table);
+    if (scope != NULL)
+        add_table(guard.table, scope, &commands);
+    done = guard_run(&guard, &commands);
+    if (!done)
+        ocf_log(ocf, LOG_INFO,
+                "new connections cannot be made to wait during a move: %s",
+                guard.why);
+    guard_end(&guard);
+    return done;
+}
+
+void gate_remove(const struct ocf *ocf)
+{
+    if (run_dir_remove(ocf, NOTE))
+        replace_table(ocf, NULL);
+}
+
+bool gate_tend(const struct ocf *ocf, const struct gate_scope *scope)
+{
+    char wanted[RUN_DIR_NOTE_BYTES], noted[RUN_DIR_NOTE_BYTES];
+
+    if (scope->addresses[0] == '\0') {
+        gate_remove(ocf);
+        return false;
+    }
+    snprintf(wanted, sizeof wanted, "%u %u %" PRIx64, scope->ports[0],
+             scope->ports[1],
+             (uint64_t)XXH64(scope->addresses, strlen(scope->addresses), 0));
+    if (strcmp(run_dir_read_note(ocf, NOTE, noted), wanted) == 0 &&
+        stop_timer(ocf))
+        return true;
+    /* If this process is killed, the next one replaces or removes whichever table there is. */
+    run_dir_note(ocf, NOTE, "unknown");
+    if (!replace_table(ocf, scope))
+        return false;
+    run_dir_note(ocf, NOTE, "%s", wanted);
+    return true;
+}

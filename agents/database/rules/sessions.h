@@ -1,0 +1,62 @@
+/* sessions: which clients a planned demotion waits for, and whose connections it resets. Pure.
+ *
+ * WHAT
+ *   fast/dismissal.h describes the whole. It works in rounds, until one is the last:
+ *
+ *      sessions_begin --> sessions_note ... --> sessions_judge ... --> sessions_end_round
+ *                         each of the server's  each socket's
+ *
+ *   A socket and a session are matched by the client's port. If two clients have the same port, both count as
+ *   the busier one.
+ *
+ * INVARIANTS (tests/unit/agents/database/rules/test_sessions.c)
+ *   Only an idle session is reset. Its connection has been quiet for SESSIONS_QUIET_MS; or, after
+ *   SESSIONS_GRACE_MS, for SESSIONS_PAUSE_MS since the server's answer.
+ *   A client that never pauses, or has a long transaction, does not use up SESSIONS_SHORT_MS.
+ *
+ * OWNERSHIP
+ *   The caller frees the result of sessions_begin.
+ */
+#ifndef HOTWARM_AGENTS_DATABASE_RULES_SESSIONS_H
+#define HOTWARM_AGENTS_DATABASE_RULES_SESSIONS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+    /* A transaction is waited for until it is this old. All new connections wait meanwhile. */
+    SESSIONS_SHORT_MS = 500,
+    /* A client that has logged in, or whose pool has tested the connection, sends its request within this time. */
+    SESSIONS_QUIET_MS = 30,
+    /* For this long after the beginning and after the last login, clients may begin new transactions. */
+    SESSIONS_GRACE_MS = 60,
+    /* Afterwards, even this pause is a better moment to end a connection than the middle of its next transaction. */
+    SESSIONS_PAUSE_MS = 5
+};
+
+/* A client's session, as the server reports it. */
+struct session {
+    uint16_t port; /* the client's */
+    enum session_state {
+        SESSION_IDLE = 1,
+        SESSION_LASTING, /* a long transaction, or one that waits for news, as a subscriber or a standby does */
+        SESSION_BUSY     /* a transaction or a statement */
+    } state;
+    uint64_t transaction; /* differs for its next one; 0: not known */
+};
+
+struct sessions;
+
+struct sessions *sessions_begin(uint64_t now_ms);
+
+/* One that is still logging in is left out. */
+void sessions_note(struct sessions *sessions, const struct session *session);
+
+/* `quiet_ms`: since the last data in either direction. `answered`: those came from the server. True: reset it. */
+bool sessions_judge(struct sessions *sessions, uint16_t port, uint64_t quiet_ms,
+                    bool answered, uint64_t now_ms);
+
+/* True: another round is needed. */
+bool sessions_end_round(struct sessions *sessions, uint64_t now_ms);
+
+#endif
