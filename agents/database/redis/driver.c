@@ -89,32 +89,55 @@ static int upkeep_and_report(void *context, struct driver_status *status)
     return redis_status_read(redis, behind, status);
 }
 
+static int isolate(struct redis_session *redis)
+{
+    return redis_replication_stop(redis->conn)
+               ? 0
+               : redis_session_fail(redis, "cannot make the server read-only");
+}
+
+static bool disconnect_clients(struct redis_conn *conn)
+{
+    return REDIS_COMMAND(conn, "CLIENT", "KILL", "TYPE", "normal", "SKIPME",
+                         "yes") &&
+           REDIS_COMMAND(conn, "CLIENT", "KILL", "TYPE", "pubsub");
+}
+
+/* Clients see only that their connections close. The pause keeps a write from being told READONLY, and the first
+ * disconnection a blocked client from being told UNBLOCKED. The second ends those that have come since. */
+static int close_primary(struct redis_session *redis)
+{
+    struct redis_conn *conn = redis->conn;
+    const bool paused =
+        REDIS_COMMAND(conn, "CLIENT", "PAUSE", CLOSING_MS, "WRITE");
+
+    if (paused)
+        disconnect_clients(conn);
+    const int rc = isolate(redis);
+
+    if (rc != 0)
+        return rc;
+    if (!disconnect_clients(conn))
+        return redis_session_fail(redis, "cannot disconnect the clients");
+    if (paused)
+        REDIS_COMMAND(conn, "CLIENT", "UNPAUSE");
+    return 0;
+}
+
 static int demote(void *context)
 {
     struct redis_session *redis = context;
-    bool was_primary;
     int rc = redis_observe_server(redis);
 
     /* The donor is isolated too. A copy that each demote interrupted would never finish. */
     if (rc != 0 || redis_observe_is_mid_copy(redis))
         return rc;
-    was_primary = redis_observe_is_primary(redis);
-    /* A write that arrives before its client is disconnected then waits, and is not told READONLY. */
-    const bool paused =
-        was_primary &&
-        REDIS_COMMAND(redis->conn, "CLIENT", "PAUSE", CLOSING_MS, "WRITE");
-
-    if (!redis_observe_is_isolated(redis) &&
-        !redis_replication_stop(redis->conn))
-        return redis_session_fail(redis, "cannot make the server read-only");
-    /* Otherwise clients would stay connected to a read-only server. */
-    if (was_primary &&
-        (!REDIS_COMMAND(redis->conn, "CLIENT", "KILL", "TYPE", "normal",
-                        "SKIPME", "yes") ||
-         !REDIS_COMMAND(redis->conn, "CLIENT", "KILL", "TYPE", "pubsub")))
-        return redis_session_fail(redis, "cannot disconnect the clients");
-    if (paused)
-        REDIS_COMMAND(redis->conn, "CLIENT", "UNPAUSE");
+    if (redis_observe_is_primary(redis))
+        rc = close_primary(redis);
+    else if (!redis_observe_is_isolated(redis))
+        rc = isolate(redis);
+    if (rc != 0)
+        return rc;
     /* No rewrite may begin now: an AOF that changes after a stop counts as foreign. */
     if (redis->database->purpose == DATABASE_TO_STOP &&
         !REDIS_COMMAND(redis->conn, "CONFIG", "SET",
