@@ -66,6 +66,17 @@ static int take_info(const struct nlattr *attr, void *info)
     return MNL_CB_OK;
 }
 
+/* Whether a request is unread, or the client has not taken all of an answer. It may delay the acknowledgement of
+ * the last segment. */
+static bool is_under_way(const struct inet_diag_msg *socket,
+                         const struct tcp_info *info)
+{
+    return socket->idiag_rqueue > 0 ||
+           (socket->idiag_wqueue > 0 &&
+            (info->tcpi_unacked != 1 || info->tcpi_retransmits > 0 ||
+             socket->idiag_wqueue > info->tcpi_snd_mss));
+}
+
 /* A handshake has no tcp_info, and so counts as not quiet. */
 static bool is_chosen(const struct search *search,
                       const struct nlmsghdr *message)
@@ -77,7 +88,7 @@ static bool is_chosen(const struct search *search,
     mnl_attr_parse(message, sizeof *socket, take_info, &info);
     return search->choose(
         &peer,
-        socket->idiag_rqueue > 0
+        is_under_way(socket, &info)
             ? 0
             : MIN(info.tcpi_last_data_recv, info.tcpi_last_data_sent),
         info.tcpi_last_data_sent <= info.tcpi_last_data_recv, search->data);

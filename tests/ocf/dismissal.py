@@ -9,6 +9,7 @@ import sys
 import time
 from pathlib import Path
 
+LARGE = 1 << 20  # more than a client receives without reading
 host, port = sys.argv[2], int(sys.argv[3])
 
 
@@ -72,6 +73,11 @@ def clients(kind, folder):
     idle, short, long = ((Redis if kind == "redis" else Sql)(kind) for _ in range(3))
     idle.prepare()
     long.begin()
+    if kind == "redis":
+        reader, worker = Redis(kind), Redis(kind)
+        reader.ask("SET", "large", "x" * LARGE)
+        reader.connection.send_command("GET", "large")
+        worker.connection.send_command("BLPOP", "jobs", 0)
     (folder / "ready").touch()
     (folder / "next").read_text()
     short.begin()
@@ -82,6 +88,9 @@ def clients(kind, folder):
     time.sleep(0.02)
     assert not is_closed(long, 0), "an open transaction was taken for an idle connection"
     short.commit()
+    if kind == "redis":
+        assert len(reader.connection.read_response()) == LARGE
+        assert is_closed(worker, 60) and worker.connection._sock.recv(100) == b"", "a blocked client gets an error"
     assert is_closed(short, 60) and is_closed(long, 60), "a connection stays"
 
 

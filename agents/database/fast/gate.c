@@ -14,25 +14,32 @@
 
 #define NOTE "gate"
 #define SET "closed"
-#define SUFFIX "/gate"
+
+/* It does not begin with the name of the lease's tables, for whose end administrators wait. */
+static const char *name_table(const struct ocf *ocf, char name[GUARD_WHY_BYTES])
+{
+    char resource[GUARD_WHY_BYTES];
+
+    snprintf(resource, sizeof resource, "gate/%s", ocf_instance(ocf));
+    return guard_table_name(resource, name);
+}
 
 /* --- the timer --- */
 
 struct timer {
     int socket;
-    char table[GUARD_WHY_BYTES + sizeof SUFFIX];
+    char table[GUARD_WHY_BYTES];
     struct netfilter_object set;
 };
 
 /* False: this node has made no table. */
 static bool timer_begin(const struct ocf *ocf, struct timer *timer)
 {
-    char text[RUN_DIR_NOTE_BYTES], table[GUARD_WHY_BYTES];
+    char text[RUN_DIR_NOTE_BYTES];
 
     if (*run_dir_read_note(ocf, NOTE, text) == '\0')
         return false;
-    snprintf(timer->table, sizeof timer->table, "%s" SUFFIX,
-             guard_table_name(ocf_instance(ocf), table));
+    name_table(ocf, timer->table);
     timer->set = (struct netfilter_object){NETFILTER_INET, timer->table, SET};
     timer->socket =
         socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER);
@@ -88,10 +95,10 @@ static void add_rules(const char *table, const char *address, unsigned port,
         inet_pton(ip[2] == '6' ? AF_INET6 : AF_INET, address, &parsed) != 1)
         return;
     buf_printf(commands,
-               "add rule inet %1$s" SUFFIX " input %2$s daddr %3$s "
+               "add rule inet %1$s input %2$s daddr %3$s "
                "tcp dport %4$u tcp flags & (syn | ack) == syn "
                "meta mark & 0 @" SET " drop\n"
-               "add rule inet %1$s" SUFFIX " output %2$s saddr %3$s "
+               "add rule inet %1$s output %2$s saddr %3$s "
                "tcp sport %4$u tcp flags == rst | ack tcp sequence 0 drop\n",
                table, ip, address, port);
 }
@@ -102,15 +109,13 @@ static void add_table(const char *table, const struct gate_scope *scope,
 {
     char addresses[GATE_ADDRESSES_BYTES], *rest = addresses;
 
-    buf_printf(commands,
-               "add table inet %1$s" SUFFIX "\n"
-               "add set inet %1$s" SUFFIX " " SET
-               " { type mark; flags timeout; }\n"
-               "add chain inet %1$s" SUFFIX
-               " input { type filter hook input priority -7; }\n"
-               "add chain inet %1$s" SUFFIX
-               " output { type filter hook output priority -7; }\n",
-               table);
+    buf_printf(
+        commands,
+        "add table inet %1$s\n"
+        "add set inet %1$s " SET " { type mark; flags timeout; }\n"
+        "add chain inet %1$s input { type filter hook input priority -7; }\n"
+        "add chain inet %1$s output { type filter hook output priority -7; }\n",
+        table);
     memcpy(addresses, scope->addresses, sizeof addresses);
     for (const char *address; (address = strsep(&rest, " ")) != NULL;) {
         for (size_t i = 0; i < GATE_PORTS; i++)
@@ -123,16 +128,18 @@ static bool replace_table(const struct ocf *ocf, const struct gate_scope *scope)
 {
     struct guard guard = {.exists = false};
     struct buf commands = {0};
+    char table[GUARD_WHY_BYTES];
     bool done = guard_begin(&guard, ocf_instance(ocf));
 
     if (!done)
         return false;
+    name_table(ocf, table);
     buf_printf(&commands,
-               "add table inet %1$s" SUFFIX "\n"
-               "delete table inet %1$s" SUFFIX "\n",
-               guard.table);
+               "add table inet %1$s\n"
+               "delete table inet %1$s\n",
+               table);
     if (scope != NULL)
-        add_table(guard.table, scope, &commands);
+        add_table(table, scope, &commands);
     done = guard_run(&guard, &commands);
     if (!done)
         ocf_log(ocf, LOG_INFO,

@@ -1,7 +1,7 @@
 /* gate: makes new connections to a database's addresses wait while its server cannot take them.
  *
  * WHAT
- *   The nftables table hotwarm_RESOURCE/gate covers the server's ports at the addresses that follow it:
+ *   The nftables table hotwarm_gate/RESOURCE covers the server's ports at the addresses that follow it:
  *
  *      always         drops the reset with which the kernel refuses a SYN when no server listens
  *      while closed   drops each SYN. Connections that exist go on

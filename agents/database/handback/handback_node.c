@@ -11,6 +11,7 @@
 
 #include "agents/common/as_user.h"
 #include "agents/database/fast/fast.h"
+#include "agents/database/fast/gate.h"
 #include "agents/database/handback/handback_files.h"
 #include "agents/database/handback/handback_order.h"
 #include "agents/database/handback/handback_service.h"
@@ -298,6 +299,7 @@ void handback_node_hold(const struct ocf *ocf)
     process_end(ocf, PROCESS_PULSE);
     fast_end(ocf);
     fast_drop_saved_filter(ocf);
+    gate_remove(ocf);
 }
 
 /* A driver's script locks the directory. It outlives a killed worker, and may run a server. */

@@ -10,7 +10,9 @@
 
 #include "agents/common/paths.h"
 #include "agents/common/started.h"
+#include "agents/database/fast/dismissal.h"
 #include "agents/database/fast/fast.h"
+#include "agents/database/fast/gate.h"
 #include "agents/database/node/events.h"
 #include "agents/database/node/pooler.h"
 #include "agents/database/node/role.h"
@@ -486,6 +488,7 @@ static int run_convert(const struct order_call *call)
     fast_end(call->ocf);
     incident_note_closing(call->ocf, "hotwarm upgrade converts its data");
     pooler_pause(action);
+    dismissal_run(action);
     role_tell(call->ocf, ROLE_CLOSING);
     action->failover.now_ms = event_now_ms();
     events_note_demotion(action, FAILOVER_DONE);
@@ -500,6 +503,7 @@ static int run_convert(const struct order_call *call)
                            UNUSED);
     const bool opened = reopen(call);
 
+    gate_open(call->ocf);
     printf("pause_ms %" PRIu64 "\n", ocf_now_ms() - began_ms);
     return converted ? !opened : ORDER_STEP_FAIL("%s", why);
 }
