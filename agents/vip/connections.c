@@ -66,15 +66,13 @@ static int take_info(const struct nlattr *attr, void *info)
     return MNL_CB_OK;
 }
 
-/* Whether a request is unread, or the client has not taken all of an answer. It may delay the acknowledgement of
- * the last segment. */
-static bool is_under_way(const struct inet_diag_msg *socket,
-                         const struct tcp_info *info)
+/* A client may delay the acknowledgement of the last segment. */
+static bool is_sending(const struct inet_diag_msg *socket,
+                       const struct tcp_info *info)
 {
-    return socket->idiag_rqueue > 0 ||
-           (socket->idiag_wqueue > 0 &&
-            (info->tcpi_unacked != 1 || info->tcpi_retransmits > 0 ||
-             socket->idiag_wqueue > info->tcpi_snd_mss));
+    return socket->idiag_wqueue > 0 &&
+           (info->tcpi_unacked != 1 || info->tcpi_retransmits > 0 ||
+            socket->idiag_wqueue > info->tcpi_snd_mss);
 }
 
 /* A handshake has no tcp_info, and so counts as not quiet. */
@@ -86,12 +84,14 @@ static bool is_chosen(const struct search *search,
     struct tcp_info info = {0};
 
     mnl_attr_parse(message, sizeof *socket, take_info, &info);
-    return search->choose(
-        &peer,
-        is_under_way(socket, &info)
-            ? 0
-            : MIN(info.tcpi_last_data_recv, info.tcpi_last_data_sent),
-        info.tcpi_last_data_sent <= info.tcpi_last_data_recv, search->data);
+    const struct connections_traffic traffic = {
+        .quiet_ms = socket->idiag_rqueue > 0 ? 0
+                                             : MIN(info.tcpi_last_data_recv,
+                                                   info.tcpi_last_data_sent),
+        .answered = info.tcpi_last_data_sent <= info.tcpi_last_data_recv,
+        .sending = is_sending(socket, &info)};
+
+    return search->choose(&peer, traffic, search->data);
 }
 
 static void take_socket(const struct nlmsghdr *message, void *data)

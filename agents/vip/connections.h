@@ -11,9 +11,14 @@
  * 0; EOPNOTSUPP when the kernel cannot (CONFIG_INET_DIAG_DESTROY); or errno. */
 int connections_end(const struct ip *ip, unsigned *ended);
 
-/* `quiet_ms` counts from the last data in either direction. `answered`: this node has sent those. */
-typedef bool connections_choice(const struct peer *peer, uint64_t quiet_ms,
-                                bool answered, void *data);
+struct connections_traffic {
+    uint64_t quiet_ms; /* since the last data in either direction */
+    bool answered;     /* this node has sent those */
+    bool sending;      /* the client has not taken them all */
+};
+
+typedef bool connections_choice(const struct peer *peer,
+                                struct connections_traffic traffic, void *data);
 
 /* As connections_end, those that neither end has closed and that `choose` accepts. */
 int connections_end_chosen(const struct ip *ip, connections_choice *choose,

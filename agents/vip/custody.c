@@ -134,6 +134,16 @@ static void note_neighbour(const struct custody *custody,
         roster_neighbour(custody->roster, peer);
 }
 
+/* The next holder's queue of handshakes would otherwise be filled with those of clients that do not wait. */
+static void drop_if_answered(const struct custody *custody,
+                             const struct peer *peer)
+{
+    if (custody->forward != NULL &&
+        connections_is_open(custody->sockets, &custody->ip, custody->tap.iface,
+                            peer))
+        syn_forward_drop(custody->forward, peer);
+}
+
 /* False: there is more, and the kernel may have dropped some. */
 static bool read_tap(struct custody *custody, uint64_t now_ms)
 {
@@ -149,6 +159,7 @@ static bool read_tap(struct custody *custody, uint64_t now_ms)
         if (segment == TAP_OPENING && can_be_woken(custody, &peer)) {
             roster_opening(custody->roster, &peer, now_ms);
             note_neighbour(custody, &peer);
+            drop_if_answered(custody, &peer);
         } else if (segment == TAP_CLOSING) {
             roster_closing(custody->roster, &peer, now_ms);
             syn_forward_drop(custody->forward, &peer);

@@ -39,7 +39,7 @@ void syn_forward_end(struct syn_forward *forward);
 /* Queues the SYNs that have arrived. NULL is allowed. */
 void syn_forward_read(struct syn_forward *forward, uint64_t now_ms);
 
-/* After that: this client has closed its connection. NULL is allowed. */
+/* After that: this client has had an answer, or has closed its connection. NULL is allowed. */
 void syn_forward_drop(struct syn_forward *forward, const struct peer *peer);
 
 /* Does what is due. `here`: this node holds the address. `fds` and the result are as for custody_step,

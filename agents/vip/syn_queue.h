@@ -43,7 +43,7 @@ void syn_queue_free(struct syn_queue *queue);
 void syn_queue_add(struct syn_queue *queue, const uint8_t *packet, size_t len,
                    uint64_t now_ms);
 
-/* That client has closed its connection. */
+/* That client does not wait. */
 void syn_queue_drop(struct syn_queue *queue, const struct peer *peer);
 
 /* Removes the oldest, and returns its length; 0: there is none. Its checksums are complete. */

@@ -42,15 +42,19 @@ void dismissal_tend_gate(const struct action *action)
     gate_tend(action->ocf, &scope);
 }
 
-static bool is_to_be_reset(const struct peer *peer, uint64_t quiet_ms,
-                           bool answered, void *data)
+static bool is_to_be_reset(const struct peer *peer,
+                           struct connections_traffic traffic, void *data)
 {
     struct dismissal *dismissal = data;
 
-    return (peer->own_port == dismissal->scope.ports[0] ||
-            peer->own_port == dismissal->scope.ports[1]) &&
-           sessions_judge(dismissal->sessions, peer->port, quiet_ms, answered,
-                          ocf_now_ms());
+    if (peer->own_port != dismissal->scope.ports[0] &&
+        peer->own_port != dismissal->scope.ports[1])
+        return false;
+    if (traffic.sending)
+        sessions_note_sending(dismissal->sessions, peer->port,
+                              traffic.quiet_ms);
+    return sessions_judge(dismissal->sessions, peer->port, traffic.quiet_ms,
+                          traffic.answered, ocf_now_ms());
 }
 
 /* The server is asked first, so that a request since then shows in the socket's quiet time. False: it has

@@ -45,6 +45,16 @@ void sessions_note(struct sessions *sessions, const struct session *session)
     client->transaction = session->transaction;
 }
 
+void sessions_note_sending(struct sessions *sessions, uint16_t port,
+                           uint64_t quiet_ms)
+{
+    struct client *client = &sessions->clients[port];
+
+    if (client->state == SESSION_IDLE)
+        client->state =
+            quiet_ms > SESSIONS_SHORT_MS ? SESSION_LASTING : SESSION_BUSY;
+}
+
 static bool has_finished(const struct sessions *sessions, struct client *client,
                          uint64_t now_ms)
 {

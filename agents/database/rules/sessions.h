@@ -52,6 +52,10 @@ struct sessions *sessions_begin(uint64_t now_ms);
 /* One that is still logging in is left out. */
 void sessions_note(struct sessions *sessions, const struct session *session);
 
+/* After those: this client has not taken all of a result. The server calls it idle as soon as the kernel has that. */
+void sessions_note_sending(struct sessions *sessions, uint16_t port,
+                           uint64_t quiet_ms);
+
 /* `quiet_ms`: since the last data in either direction. `answered`: those came from the server. True: reset it. */
 bool sessions_judge(struct sessions *sessions, uint16_t port, uint64_t quiet_ms,
                     bool answered, uint64_t now_ms);

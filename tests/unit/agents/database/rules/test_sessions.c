@@ -18,6 +18,8 @@ struct client {
     int logged_in_ms, first_ms, work_ms, pause_ms;
     bool lasts, anonymous; /* the server has no ID for its transactions */
     bool unanswered;       /* its last message needs no answer */
+    bool
+        reads; /* its work is to read a result, while the server calls it idle */
     int reset_ms;
 };
 
@@ -33,12 +35,14 @@ static uint64_t report(struct sessions *sessions, const struct client *client,
 
     if (ms < client->logged_in_ms)
         return (uint64_t)(client->lasts ? 60000 : 0);
-    if (busy)
+    if (busy && !client->reads)
         session.state = client->lasts ? SESSION_LASTING : SESSION_BUSY;
     if (busy && !client->anonymous)
         session.transaction =
             1 + (uint64_t)((ms - client->first_ms) / period_ms);
     sessions_note(sessions, &session);
+    if (busy && client->reads)
+        sessions_note_sending(sessions, client->port, (uint64_t)since_ms);
     return (uint64_t)(ms < client->first_ms ? ms - client->logged_in_ms
                       : busy                ? since_ms
                                             : since_ms - client->work_ms);
@@ -138,6 +142,19 @@ static void a_client_without_an_answer_gets_the_whole_quiet_time(void **state)
     assert_int_equal(client.reset_ms, 200 + SESSIONS_QUIET_MS);
 }
 
+static void a_result_is_delivered_unless_its_client_has_stalled(void **state)
+{
+    struct client client = {.work_ms = 300, .pause_ms = 1000, .reads = true};
+
+    (void)state;
+    dismiss(&client, 1);
+    assert_int_equal(client.reset_ms, 300 + PAUSE_MS);
+    client =
+        (struct client){.first_ms = -5000, .work_ms = 60000, .reads = true};
+    assert_int_equal(dismiss(&client, 1), 0);
+    assert_int_equal(client.reset_ms, NEVER);
+}
+
 static void long_transactions_and_silent_logins_are_left_alone(void **state)
 {
     struct client clients[] = {
@@ -193,6 +210,7 @@ int main(void)
         cmocka_unit_test(a_client_that_never_pauses_finishes_one_transaction),
         cmocka_unit_test(a_busy_client_is_reset_in_a_pause),
         cmocka_unit_test(a_client_without_an_answer_gets_the_whole_quiet_time),
+        cmocka_unit_test(a_result_is_delivered_unless_its_client_has_stalled),
         cmocka_unit_test(long_transactions_and_silent_logins_are_left_alone),
         cmocka_unit_test(the_wait_is_bounded),
         cmocka_unit_test(
