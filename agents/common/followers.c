@@ -14,6 +14,7 @@
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "agents/common/callback.h"
@@ -137,6 +138,39 @@ void followers_need_link(const struct ocf *ocf, const char *database,
     unlink(fresh);
     if (symlink(text, fresh) == 0)
         rename(fresh, path);
+}
+
+void followers_colocate(const struct ocf *ocf, const char *database,
+                        const char *address)
+{
+    char path[PATH_MAX];
+
+    unlink(path_of(database, "colocated", ocf_instance(ocf), path));
+    if (address == NULL)
+        return;
+    mkdir(path_of(database, "colocated", NULL, path), 0700);
+    if (symlink(address,
+                path_of(database, "colocated", ocf_instance(ocf), path)) != 0)
+        ocf_log(ocf, LOG_WARNING, "cannot create %s: %s", path,
+                strerror(errno));
+}
+
+bool followers_is_colocated(const struct ocf *ocf)
+{
+    DIR *dir = opendir(paths_run_dir());
+    char path[PATH_MAX];
+    struct stat link;
+    bool found = false;
+
+    if (dir == NULL)
+        return false;
+    for (const struct dirent *entry; !found && (entry = readdir(dir)) != NULL;)
+        found =
+            entry->d_name[0] != '.' &&
+            lstat(path_of(entry->d_name, "colocated", ocf_instance(ocf), path),
+                  &link) == 0;
+    closedir(dir);
+    return found;
 }
 
 bool followers_has_joined(const struct ocf *ocf, const char *database)
@@ -303,10 +337,11 @@ int followers_watch_addresses(const struct ocf *ocf)
     return fd;
 }
 
-bool followers_addresses(const struct ocf *ocf, char *text, size_t size)
+static bool list_addresses(const struct ocf *ocf, const char *part, char *text,
+                           size_t size)
 {
     char path[PATH_MAX], address[ADDRESS_BYTES];
-    DIR *dir = opendir(path_of(ocf_instance(ocf), "addresses", NULL, path));
+    DIR *dir = opendir(path_of(ocf_instance(ocf), part, NULL, path));
     const char *name;
     size_t used = 0;
 
@@ -321,6 +356,16 @@ bool followers_addresses(const struct ocf *ocf, char *text, size_t size)
     if (dir != NULL)
         closedir(dir);
     return used < size;
+}
+
+bool followers_addresses(const struct ocf *ocf, char *text, size_t size)
+{
+    return list_addresses(ocf, "addresses", text, size);
+}
+
+bool followers_colocated(const struct ocf *ocf, char *text, size_t size)
+{
+    return list_addresses(ocf, "colocated", text, size);
 }
 
 static bool is_configured(const struct ifaddrs *all, const char *address)

@@ -27,6 +27,13 @@ bool followers_has_joined(const struct ocf *ocf, const char *database);
 void followers_need_link(const struct ocf *ocf, const char *database,
                          const char *nic, const char *netns);
 
+/* For an address that is no follower: constraints have put it here beside that database's primary. NULL: it has left. */
+void followers_colocate(const struct ocf *ocf, const char *database,
+                        const char *address);
+
+/* With any database. */
+bool followers_is_colocated(const struct ocf *ocf);
+
 /* As followers_have_link, for one of them. */
 bool followers_has_link(const char *database, const char *follower, char *why,
                         size_t size);
@@ -61,7 +68,10 @@ int followers_watch_addresses(const struct ocf *ocf);
 /* With a space after each. False: they do not fit. */
 bool followers_addresses(const struct ocf *ocf, char *text, size_t size);
 
-/* How many are on no interface; -1: not known. Adds the others to `present`, which may be NULL. */
+/* The same for those of followers_colocate. Pacemaker removes them only after a demotion. */
+bool followers_colocated(const struct ocf *ocf, char *text, size_t size);
+
+/* How many of followers_addresses are on no interface; -1: not known. Adds the others to `present`, which may be NULL. */
 int followers_count_absent(const struct ocf *ocf, struct buf *present);
 
 /* False, with words for people, if the interface of an address has no link on this node, in any

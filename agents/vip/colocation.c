@@ -62,6 +62,23 @@ static void report_link(const struct ocf *ocf, const char *nic,
     closedir(dir);
 }
 
+void colocation_note(const struct ocf *ocf, bool here)
+{
+    DIR *dir = opendir(paths_run_dir());
+
+    if (dir == NULL)
+        return;
+    for (const struct dirent *entry; (entry = readdir(dir)) != NULL;) {
+        if (entry->d_name[0] != '.')
+            followers_colocate(ocf, entry->d_name,
+                               here && followers_is_promoted(entry->d_name) &&
+                                       moves_primary(ocf, entry->d_name)
+                                   ? ocf_text(ocf, VIP_IP)
+                                   : NULL);
+    }
+    closedir(dir);
+}
+
 int colocation_watch(struct ocf *ocf, int (*action)(struct ocf *ocf))
 {
     int home = netns_home(), code = action(ocf);

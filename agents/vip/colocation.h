@@ -13,4 +13,8 @@
  * interface (followers_need_link). If it succeeds, that ends. */
 int colocation_watch(struct ocf *ocf, int (*action)(struct ocf *ocf));
 
+/* After a start or a stop: tells such databases whether the address is here, so that their clients at it can be
+ * made to wait during a move (agents/database/fast/gate.h). */
+void colocation_note(const struct ocf *ocf, bool here);
+
 #endif

@@ -42,7 +42,7 @@ struct kept {
     struct custody *custody; /* NULL: it is not here */
     struct held held;        /* its last stay */
     struct syn_forward
-        *forward; /* from that stay, if it follows a database; or NULL */
+        *forward; /* from that stay, if it is a database's; or NULL */
     struct syn_forward *retired; /* is ended once the clients have been woken */
     bool has_sockets;            /* perhaps, from that stay */
 };

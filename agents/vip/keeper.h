@@ -2,7 +2,7 @@
  *
  * WHAT
  *   It looks after the addresses that are here (held.h, custody.h), and remembers the connections
- *   of those that are elsewhere (roster.h, exchange.h). When an address that follows a database
+ *   of those that are elsewhere (roster.h, exchange.h). When a database's address
  *   leaves, it passes new connections on (syn_forward.h). It has no parameters, so any agent can
  *   start it: Pacemaker calls an address with constraints only once on a node that lacks it.
  *   It ends when the node has neither an address nor Corosync. No action waits for it.

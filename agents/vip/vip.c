@@ -24,14 +24,25 @@ static bool follows(const struct ocf *ocf)
 static int run_start(struct ocf *ocf)
 {
     held_lock(ocf);
-    return follows(ocf) ? vip_follow_start(ocf)
-                        : colocation_watch(ocf, vip_place_start);
+    if (follows(ocf))
+        return vip_follow_start(ocf);
+    const int code = colocation_watch(ocf, vip_place_start);
+
+    if (code == OCF_SUCCESS)
+        colocation_note(ocf, true);
+    return code;
 }
 
 static int run_stop(struct ocf *ocf)
 {
     held_lock(ocf);
-    return follows(ocf) ? vip_follow_stop(ocf) : vip_place_stop(ocf);
+    if (follows(ocf))
+        return vip_follow_stop(ocf);
+    const int code = vip_place_stop(ocf);
+
+    if (code == OCF_SUCCESS)
+        colocation_note(ocf, false);
+    return code;
 }
 
 static int run_monitor(struct ocf *ocf)

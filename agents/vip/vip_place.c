@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <syslog.h>
 
+#include "agents/common/followers.h"
 #include "agents/common/netns.h"
 #include "agents/vip/announce.h"
 #include "agents/vip/connections.h"
@@ -50,7 +51,8 @@ static void hold(const struct ocf *ocf, const struct vip *vip)
                         .prefix = vip->there.prefix,
                         .secondary = (vip->there.flags & IFA_F_SECONDARY) != 0,
                         .since_ms = ocf_now_ms(),
-                        .follows = ocf_given(ocf, VIP_FOLLOWS)};
+                        .follows = ocf_given(ocf, VIP_FOLLOWS) ||
+                                   followers_is_colocated(ocf)};
     int code;
 
     if (!vip->there.marked && !vip->noted)

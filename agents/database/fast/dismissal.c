@@ -27,8 +27,13 @@ struct dismissal {
 static void find_scope(const struct action *action, struct gate_scope *scope)
 {
     *scope = (struct gate_scope){.ports = {0}};
-    if (!followers_addresses(action->ocf, scope->addresses,
-                             sizeof scope->addresses))
+    bool fits = followers_addresses(action->ocf, scope->addresses,
+                                    sizeof scope->addresses);
+    const size_t len = strlen(scope->addresses);
+
+    fits = fits && followers_colocated(action->ocf, scope->addresses + len,
+                                       sizeof scope->addresses - len);
+    if (!fits)
         scope->addresses[0] = '\0';
     if (scope->addresses[0] != '\0')
         action_client_ports(action, scope->ports);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 #include <xxhash.h>
 
+#include "agents/common/followers.h"
 #include "agents/database/fast/guard.h"
 #include "agents/database/support/run_dir.h"
 
@@ -46,6 +47,15 @@ static bool timer_begin(const struct ocf *ocf, struct timer *timer)
     return timer->socket >= 0;
 }
 
+/* Pacemaker has demoted the server, and has yet to stop an address that constraints place. */
+static bool is_address_left(const struct ocf *ocf)
+{
+    char addresses[GATE_ADDRESSES_BYTES];
+
+    followers_colocated(ocf, addresses, sizeof addresses);
+    return addresses[0] != '\0' && !followers_is_promoted(ocf_instance(ocf));
+}
+
 /* False: the table is missing. */
 static bool stop_timer(const struct ocf *ocf)
 {
@@ -56,7 +66,8 @@ static bool stop_timer(const struct ocf *ocf)
         return false;
     const bool exists = netfilter_find_set(timer.socket, timer.set) == 0;
 
-    if (exists && netfilter_find_element(timer.socket, timer.set, 0) == 0) {
+    if (exists && netfilter_find_element(timer.socket, timer.set, 0) == 0 &&
+        !is_address_left(ocf)) {
         netfilter_flush_set(&batch, timer.set);
         netfilter_commit(timer.socket, &batch);
     }

@@ -1,7 +1,8 @@
 /* gate: makes new connections to a database's addresses wait while its server cannot take them.
  *
  * WHAT
- *   The nftables table hotwarm_gate/RESOURCE covers the server's ports at the addresses that follow it:
+ *   The nftables table hotwarm_gate/RESOURCE covers the server's ports at the addresses that follow it, or that
+ *   constraints have put beside its primary:
  *
  *      always         drops the reset with which the kernel refuses a SYN when no server listens
  *      while closed   drops each SYN. Connections that exist go on
@@ -33,6 +34,7 @@ bool gate_tend(const struct ocf *ocf, const struct gate_scope *scope);
 /* After gate_tend. It lasts for `ms`, or until gate_open or gate_tend. */
 bool gate_close(const struct ocf *ocf, uint64_t ms);
 
+/* Neither this nor gate_tend opens it while such an address is left on a demoted node. */
 void gate_open(const struct ocf *ocf);
 
 void gate_remove(const struct ocf *ocf);

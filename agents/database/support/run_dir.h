@@ -10,6 +10,7 @@
  *   withheld          role           the pulse withholds that score; at most while its fault lasts
  *   followers/NAME    that follower  its callback; while it runs
  *   addresses/NAME    that follower  a link to its address, which the lease guards; while it runs
+ *   colocated/NAME    that address   a link to it, if constraints have put it beside the primary; until it stops
  *   links/NAME        that follower  a link to "INTERFACE/NETNS" of its address (followers_need_link)
  *   callback          fast           the parameters for steps; while a resident process is wanted
  *   gate              gate           a note: what its table covers; while there is one
