@@ -14,6 +14,7 @@
 #include "agents/database/mysql/site.h"
 #include "agents/database/mysql/skipped.h"
 #include "agents/database/mysql/source.h"
+#include "agents/database/mysql/start.h"
 #include "agents/database/mysql/status.h"
 #include "agents/database/mysql/user.h"
 #include "agents/database/report/inspection.h"
@@ -158,6 +159,8 @@ static bool check_init_connect(const struct check *check)
 
 static bool check_clients(const struct check *check)
 {
+    if (mysql_start_is_blank(check->session->ocf))
+        return true;
     return report(check, "SELECT CASE WHEN @@skip_networking THEN "
                          "'skip_networking keeps clients and standbys out' "
                          "WHEN @@innodb_force_recovery>0 /*M! +3 */ THEN "

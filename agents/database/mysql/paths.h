@@ -63,6 +63,7 @@
  *   starting         start           a start is pending; until the server is set up
  *   tail-cut         start           that start cuts the tail; renewed by a start
  *   tail-needed      start           it may cut the tail later; until that is decided
+ *   blank            start           the server runs without networking; renewed by a start
  *   shutdown.sql     start           ends a server that only rolls back
  *   log-size         error_log       where the error log ended; renewed by a start
  *   login.cnf        login           the agent's account, also for mariabackup

@@ -42,6 +42,9 @@ static const char STARTING[] = "starting";
 /* In the run directory, for a pending start: what it does with the tail (tail.h). */
 static const char CUTS[] = "tail-cut", MAY_CUT[] = "tail-needed";
 
+/* In the run directory: the server has no networking. */
+static const char BLANK[] = "blank";
+
 /* In CUTS: if this start does not finish, the next one cuts too. It may just have been stopped. */
 static const char FIRST_TRY[] = "first";
 
@@ -286,7 +289,8 @@ static bool was_first_try(const struct ocf *ocf)
            strcmp(text, FIRST_TRY) == 0;
 }
 
-int mysql_start_server(const struct database *database, bool replaced)
+/* Leaves hotwarm-program waiting for mysql_start_launch. */
+static int host(const struct database *database, bool replaced, bool blank)
 {
     struct argv argv = {0};
     const struct ocf *ocf = database->ocf;
@@ -334,6 +338,8 @@ int mysql_start_server(const struct database *database, bool replaced)
     add_replication_options(database, mysql, tail == MYSQL_TAIL_KEPT, &argv);
     snprintf(port, sizeof port, "%u",
              mysql_login_add_options(ocf, mysql, &argv));
+    if (blank)
+        argv_add(&argv, "--skip-networking");
     program.argv = (const char *const *)argv.words;
     code = unit_start_program(ocf, &program);
     /* After a boot, the run directory exists only once hotwarm-program runs. */
@@ -342,18 +348,42 @@ int mysql_start_server(const struct database *database, bool replaced)
                            tail == MYSQL_TAIL_KEPT ? attempt : NULL) != 0 ||
          mysql_paths_write(ocf, MYSQL_IN_RUN, MAY_CUT,
                            tail == MYSQL_TAIL_NEEDED ? "" : NULL) != 0 ||
+         mysql_paths_write(ocf, MYSQL_IN_RUN, BLANK, blank ? "" : NULL) != 0 ||
          mysql_paths_write(ocf, MYSQL_IN_RUN, "datadir", datadir) != 0 ||
          mysql_paths_write(ocf, MYSQL_IN_RUN, MYSQL_LOGIN_PORT, port) != 0))
         code = OCF_ERR_GENERIC;
     if (code == OCF_SUCCESS)
         code = prepare_data(ocf, mysql, replaced, &argv);
     argv_free(&argv);
+    return code;
+}
+
+int mysql_start_server(const struct database *database, bool replaced)
+{
+    int code = host(database, replaced, false);
+
     if (code != OCF_SUCCESS)
         return code;
-    code = mysql_start_launch(ocf);
+    code = mysql_start_launch(database->ocf);
     if (code != OCF_SUCCESS)
-        mysql_start_note_failure(ocf);
+        mysql_start_note_failure(database->ocf);
     return code;
+}
+
+int mysql_start_set_blank(const struct database *database, bool blank)
+{
+    const struct ocf *ocf = database->ocf;
+    struct program_seen program;
+
+    program_look(ocf, &program);
+    return program_stop(ocf) != OCF_SUCCESS ||
+           host(database, false, blank) != OCF_SUCCESS ||
+           (program.promoted && program_set_role(ocf, true, "") != OCF_SUCCESS);
+}
+
+bool mysql_start_is_blank(const struct ocf *ocf)
+{
+    return mysql_paths_has(ocf, MYSQL_IN_RUN, BLANK);
 }
 
 int mysql_start_again(const struct database *database)

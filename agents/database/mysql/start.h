@@ -20,6 +20,11 @@ int mysql_start_again(const struct database *database);
 /* Whether such a start is pending on the promoted node. The server is isolated, and does not hang. */
 bool mysql_start_is_demotion(const struct ocf *ocf);
 
+/* Stops the server. The next mysql_start_launch starts it without networking if `blank`, and otherwise with
+ * it, as any other start does. Keeps the role that Pacemaker knows. Returns 0, or fails with a reason. */
+int mysql_start_set_blank(const struct database *database, bool blank);
+bool mysql_start_is_blank(const struct ocf *ocf);
+
 /* The server has ended during its start, so the next one does not cut the tail. */
 void mysql_start_note_failure(const struct ocf *ocf);
 

@@ -23,6 +23,7 @@
 #include "agents/database/mysql/read_only.h"
 #include "agents/database/mysql/site.h"
 #include "agents/database/mysql/source.h"
+#include "agents/database/mysql/start.h"
 #include "agents/database/mysql/status.h"
 #include "agents/database/mysql/sync.h"
 #include "agents/database/mysql/tail.h"
@@ -218,6 +219,11 @@ int mysql_upkeep(struct mysql_session *session, struct driver_status *status)
     mysql_logging_check(session, status);
     status->copies_in_place =
         ocf_number(session->ocf, MYSQL_COPY_IN_PLACE) != 0;
+    if (mysql_start_is_blank(session->ocf) &&
+        (status->writable || status->position.count > 0))
+        return OCF_FAIL(session->ocf, 1,
+                        "the server has no networking, because it was taking a "
+                        "copy: it needs a restart");
     if (status->writable)
         return tend_primary(session, status);
     rc = tend_standby(session, status);

@@ -37,6 +37,16 @@ int pgsql_mode_update(const struct pgsql_session *session)
                  session->site == SITE_TRIAL);
 }
 
+bool pgsql_mode_is_blank(const struct pgsql_paths *paths)
+{
+    return pgsql_paths_has(paths, PGSQL_FILE("blank"));
+}
+
+int pgsql_mode_end_blank(const struct pgsql_paths *paths)
+{
+    return store(paths, PGSQL_FILE("blank"), 0);
+}
+
 int pgsql_mode_apply(struct pgsql_session *session, unsigned delay_s,
                      bool follows)
 {

@@ -32,6 +32,7 @@
  *   conf               `run`         the configuration, then the command line; renewed by a start
  *   accepted           config        the last valid configuration (hotwarm-postgresql-config); always
  *   delay, drill       mode          the seconds of a delay; it is part of a trial; until these end
+ *   blank              `adopt`       the data may be empty (mode.h); until `swap`, a promotion, a monitor that finds some
  *   held               `serve`       it runs with higher limits than configured; until the next start
  *   outgrown           `outgrown`    for older agents: its primary has higher limits; until the next start
  *   unlogged           `hold`        saved tables, also in each database; until `release`, `reopen`

@@ -87,6 +87,7 @@ static int promote_by_restart(struct pgsql_session *session,
 
     if (pgsql_session_shut_down(session) != OCF_SUCCESS ||
         pgsql_mode_update(session) != OCF_SUCCESS ||
+        pgsql_mode_end_blank(&session->paths) != OCF_SUCCESS ||
         pgsql_slots_start_as_primary(session, slots) != OCF_SUCCESS)
         return 1;
     rc = pgsql_session_await(session,
@@ -141,6 +142,7 @@ static int make_writable(struct pgsql_session *session, uint64_t term)
     pgsql_copy_drop(&session->paths);
     pgsql_paths_remove(&session->paths, PGSQL_FILE("unproven"));
     restarts = pgsql_mode_is_outdated(session) ||
+               pgsql_mode_is_blank(&session->paths) ||
                pgsql_start_has_unlogged(&session->paths) ||
                pgsql_paths_has(&session->paths, PGSQL_FILE("held"));
     slots = pgsql_slots_prepare(session, restarts);

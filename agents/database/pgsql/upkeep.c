@@ -1,12 +1,16 @@
 #include "agents/database/pgsql/upkeep.h"
 
+#include <errno.h>
 #include <inttypes.h>
+#include <syslog.h>
 
 #include "agents/database/pgsql/account.h"
 #include "agents/database/pgsql/config.h"
 #include "agents/database/pgsql/copy.h"
+#include "agents/database/pgsql/demote.h"
 #include "agents/database/pgsql/full_disk.h"
 #include "agents/database/pgsql/hba.h"
+#include "agents/database/pgsql/mode.h"
 #include "agents/database/pgsql/restoring.h"
 #include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/slot_copies.h"
@@ -96,6 +100,26 @@ static void tend_after(struct pgsql_session *session,
     }
 }
 
+/* The data are in one of initdb's databases, or were loaded while the cluster did not run the server. Other
+ * nodes may need them, so this precedes their first report. */
+static int listen_after_all(struct pgsql_session *session,
+                            struct driver_status *status)
+{
+    ocf_log(session->ocf, LOG_NOTICE,
+            "restarting the standby to let it listen, because it has data");
+    if (pgsql_session_shut_down(session) != OCF_SUCCESS ||
+        pgsql_mode_end_blank(&session->paths) != OCF_SUCCESS)
+        return 1;
+    int rc = pgsql_session_restart(session);
+
+    if (rc == 0)
+        rc = pgsql_demote(session);
+    if (rc == EINPROGRESS)
+        return database_trouble(session->database, "it replays its WAL");
+    *status = (struct driver_status){.writable = false};
+    return rc == 0 ? pgsql_status_read(session, status) : rc;
+}
+
 int pgsql_upkeep_and_report(void *context, struct driver_status *status)
 {
     struct pgsql_session *session = context;
@@ -105,6 +129,9 @@ int pgsql_upkeep_and_report(void *context, struct driver_status *status)
         rc = tend_before(session);
     if (rc == 0)
         rc = pgsql_status_read(session, status);
+    if (rc == 0 && !session->unready && !status->writable && !status->empty &&
+        pgsql_mode_is_blank(&session->paths))
+        rc = listen_after_all(session, status);
     if (rc != 0 || session->unready)
         return rc;
     tend_after(session, status);

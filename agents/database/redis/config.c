@@ -39,6 +39,8 @@ static const struct {
     {"aclfile", REDIS_SET_ACLFILE, ""},
     {"protected-mode", REDIS_SET_PROTECTED, "yes"},
     {"databases", REDIS_SET_DATABASES, "16"},
+    {"replica-serve-stale-data", REDIS_SET_SERVE_STALE, "yes"},
+    {"slave-serve-stale-data", REDIS_SET_SERVE_STALE, "yes"},
 };
 
 /* --- arguments --- */

@@ -41,6 +41,7 @@ enum redis_setting {
     REDIS_SET_ACLFILE,
     REDIS_SET_PROTECTED, /* protected-mode */
     REDIS_SET_DATABASES,
+    REDIS_SET_SERVE_STALE, /* replica-serve-stale-data */
     REDIS_SETTINGS
 };
 

@@ -105,6 +105,19 @@ static int record_gap(struct redis_session *redis, bool evicts)
     return redis_observe_save(redis, history->state);
 }
 
+/* See start.h. */
+static bool serve_data(struct redis_session *redis)
+{
+    if (!smallfile_exists(&redis->run_dir, REDIS_FILE_BLANK) ||
+        (redis->info.keys == 0 && redis->history.position.count == 0))
+        return true;
+    if (strcasecmp(redis->config.values[REDIS_SET_SERVE_STALE], "no") != 0 &&
+        !REDIS_COMMAND(redis->conn, "CONFIG", "SET", REDIS_SERVE_STALE, "yes"))
+        return false;
+    smallfile_remove(&redis->run_dir, REDIS_FILE_BLANK);
+    return true;
+}
+
 static int update(struct redis_session *redis)
 {
     struct redis_history *history = &redis->history;
@@ -128,6 +141,8 @@ static int update(struct redis_session *redis)
         if (rc != 0)
             return rc;
     }
+    if (!serve_data(redis))
+        return redis_session_fail(redis, "cannot set " REDIS_SERVE_STALE);
     if (info->writable && !REDIS_COMMAND(redis->conn, "CONFIG", "SET",
                                          "replica-read-only", "yes"))
         return redis_session_fail(redis, "cannot make the server read-only");

@@ -22,6 +22,7 @@
  *   renames              start     the running server's rename-command lines; renewed by a start
  *   endpoint             endpoint  its port and TLS settings; renewed by a start, and each minute
  *   loading              start     empty; until the server has loaded its data
+ *   blank                start     empty; until the server is seen to have data
  *   stale-data           old_data  the server's run_id; while replica-serve-stale-data is overridden
  *   history              history_store  a copy; always. history.only: while no disk takes it
  *   config.trial, .fault accepted  the last verdict on the configuration, and its error; always
@@ -52,6 +53,7 @@
 #define REDIS_FILE_RENAMES "renames"
 #define REDIS_FILE_ENDPOINT "endpoint"
 #define REDIS_FILE_LOADING "loading"
+#define REDIS_FILE_BLANK "blank"
 #define REDIS_FILE_STALE "stale-data"
 #define REDIS_FILE_RESYNC "resync"
 

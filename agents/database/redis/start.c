@@ -83,6 +83,8 @@ static int launch(const struct ocf *ocf, const struct redis_config *config,
         "--daemonize", "no", "--supervised", "no", "--replicaof",
         REDIS_NO_PRIMARY_HOST, REDIS_NO_PRIMARY_PORT, "--replica-read-only",
         "yes", "--min-replicas-to-write", "0",
+        /* Until it is seen to have data. */
+        "--replica-serve-stale-data", "no",
         /* A standby must hold all keys of its primary. */
         "--replica-ignore-maxmemory", "yes",
         /* It would crash after a failed save, and lose the data in its memory. */
@@ -294,6 +296,8 @@ static int start_from(struct redis_session *redis,
     smallfile_remove(&redis->run_dir, REDIS_FILE_ENDPOINT);
     redis_rename_format(&redis->config.renames, renames);
     rc = smallfile_write(&redis->run_dir, REDIS_FILE_RENAMES, renames);
+    if (rc == 0)
+        rc = smallfile_write(&redis->run_dir, REDIS_FILE_BLANK, "");
     if (rc != 0)
         return OCF_FAIL(redis->ocf, OCF_ERR_GENERIC,
                         "cannot write to %.80s: %s", redis->run_path,
