@@ -63,6 +63,8 @@ class Plan:
                           for commit in re.findall(r"ROOT@(\w+)", test.command)]
             if " DEBS" in test.command:
                 job.needs.append(self.step("debs", self.packages))
+            if test.program == "bench/applications":
+                job.needs.append(self.step(f"packages {'jdbc' if '--short' in arguments else 'drivers'}", self.packages))
             job.is_suite = test.program.startswith("cluster/")
             job.needs_cases = job.is_suite and test.program != "cluster/database-faults"
             if " ROOT" in test.command:

@@ -34,8 +34,10 @@ public class Hikari {
         String url = (pgsql ? "jdbc:postgresql://" : "jdbc:mariadb://") + hosts + "/app?user=app&password=app";
         if (hosts.contains(","))
             url += "&targetServerType=primary";
-        if (env.get("VARIANT").equals("timeouts"))
+        if (env.get("VARIANT").equals("timeouts")) {
             url += pgsql ? "&connectTimeout=2&socketTimeout=5" : "&connectTimeout=2000&socketTimeout=5000";
+            pool.setValidationTimeout(1000);
+        }
         if (env.get("VARIANT").equals("checked"))
             System.setProperty("com.zaxxer.hikari.aliveBypassWindowMs", "0");
         pool.setJdbcUrl(url);
