@@ -2,6 +2,7 @@
 package main
 
 import (
+	"context"
 	"database/sql"
 	"fmt"
 	"os"
@@ -15,7 +16,7 @@ import (
 var first = os.Getenv("SQL")
 
 func request(db *sql.DB, lane int, number int) error {
-	tx, err := db.Begin()
+	tx, err := db.BeginTx(context.Background(), &sql.TxOptions{ReadOnly: strings.HasPrefix(first, "SELECT")})
 	if err != nil {
 		return err
 	}
