@@ -2,10 +2,9 @@
 import sys
 from contextlib import closing
 import redis
-from lanes import HOST, NAME, PORT, SQL, VARIANT, driver_options, receive, run
+from lanes import HOST, NAME, PORT, SQL, driver_options, receive, run
 
-options = {"health_check_interval": 0.001} if VARIANT == "checked" else driver_options()
-client = redis.Redis(HOST, int(PORT), username="app", password="app", decode_responses=True, **options)
+client = redis.Redis(HOST, int(PORT), username="app", password="app", decode_responses=True, **driver_options())
 
 
 def subscriber():
