@@ -15,11 +15,9 @@
 
 #include "agents/common/paths.h"
 #include "agents/database/mysql/accepted.h"
-#include "agents/database/mysql/adoption.h"
 #include "agents/database/mysql/backup.h"
 #include "agents/database/mysql/config.h"
 #include "agents/database/mysql/copy_input.h"
-#include "agents/database/mysql/dialect.h"
 #include "agents/database/mysql/disk_space.h"
 #include "agents/database/mysql/group.h"
 #include "agents/database/mysql/kept_writes.h"
@@ -30,7 +28,6 @@
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/skipped.h"
 #include "agents/database/mysql/source.h"
-#include "agents/database/mysql/start.h"
 #include "agents/database/mysql/user.h"
 #include "agents/database/support/budget.h"
 #include "agents/database/support/copy_job.h"
@@ -349,23 +346,6 @@ static void pass_ticket(const struct database *database,
     ticket[0] = '\0';
 }
 
-/* Clients would be told that their account does not exist. */
-static int turn_clients_away(struct mysql_session *session)
-{
-    struct position position;
-
-    if (mysql_start_is_blank(session->ocf) ||
-        !mysql_dialect_state(session->conn) ||
-        !mysql_dialect_position(session->conn, &position) ||
-        position.count > 0 ||
-        !mysql_adoption_is_empty(session->ocf, session->conn))
-        return 0;
-    ocf_log(session->ocf, LOG_NOTICE,
-            "restarting the empty server without networking, until it has its "
-            "copy");
-    return mysql_session_start_empty(session);
-}
-
 int mysql_copy_receive(struct mysql_session *session, const char *donor,
                        char ticket[RECORD_TICKET_BYTES])
 {
@@ -380,18 +360,13 @@ int mysql_copy_receive(struct mysql_session *session, const char *donor,
     int rc = 0;
 
     mysql_paths_file(session->ocf, MYSQL_IN_DATA, MYSQL_COPY_DIRECTORY, path);
-    if (!smallfile_exists(&job.dir, "done") && !is_running(job.context)) {
-        rc = turn_clients_away(session);
-        if (rc == 0)
-            rc = mysql_kept_writes_save(session, donor);
-    }
+    if (!smallfile_exists(&job.dir, "done") && !is_running(job.context))
+        rc = mysql_kept_writes_save(session, donor);
     if (rc == 0 && mysql_conn_is_mariadb(session->conn))
         rc = steer(session, donor, &job.dir);
     if (rc != 0)
         return rc;
     rc = copy_job_advance(session->database, &job);
-    if (rc == 0 && mysql_start_is_blank(session->ocf))
-        return mysql_start_set_blank(session->database, false);
     if (rc != EINPROGRESS)
         return rc;
     report_progress(session, &job.dir);

@@ -20,9 +20,6 @@
  *   whose data directory holds the copy, so `receive` starts a second, empty server without
  *   networking for that (copy_input.h).
  *
- *   An empty server runs without networking from the beginning of its copy. If it follows a node or is
- *   promoted instead, its monitor fails, so that Pacemaker restarts it.
- *
  *   An interrupted copy starts over. An interrupted swap is completed by the next start.
  *
  * INVARIANTS (tests/ocf/run-mysql-copy)

@@ -19,6 +19,7 @@ driver_sources += \
 	agents/database/mysql/backlog.c agents/database/mysql/backlog.h \
 	agents/database/mysql/backup.c agents/database/mysql/backup.h \
 	agents/database/mysql/binlog.c agents/database/mysql/binlog.h \
+	agents/database/mysql/blank.c agents/database/mysql/blank.h \
 	agents/database/mysql/clients.c agents/database/mysql/clients.h \
 	agents/database/mysql/config.c agents/database/mysql/config.h \
 	agents/database/mysql/conn.c agents/database/mysql/conn.h \

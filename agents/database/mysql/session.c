@@ -231,8 +231,7 @@ int mysql_session_start_empty(struct mysql_session *session)
 {
     mysql_conn_close(session->conn);
     session->conn = NULL;
-    return mysql_start_set_blank(session->database, true) != 0 ||
-                   mysql_start_launch(session->ocf) != OCF_SUCCESS
+    return mysql_start_server(session->database, false) != OCF_SUCCESS
                ? 1
                : mysql_session_await(session);
 }

@@ -36,7 +36,7 @@ int mysql_session_connect(struct mysql_session *session);
 int mysql_session_await(struct mysql_session *session);
 int mysql_session_await_until(struct mysql_session *session, uint64_t until_ms);
 
-/* Starts or restarts an empty server without networking, for a copy. Returns as mysql_session_connect. */
+/* Starts the server on a data directory that was emptied. Returns as mysql_session_connect. */
 int mysql_session_start_empty(struct mysql_session *session);
 
 /* As mysql_session_fail, for a monitor of a writable server: EBUSY also if it answers and no
