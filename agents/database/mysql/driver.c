@@ -10,6 +10,7 @@
 #include "agents/database/mysql/activity.h"
 #include "agents/database/mysql/adoption.h"
 #include "agents/database/mysql/backlog.h"
+#include "agents/database/mysql/blank.h"
 #include "agents/database/mysql/clients.h"
 #include "agents/database/mysql/closing.h"
 #include "agents/database/mysql/copy.h"
@@ -534,7 +535,7 @@ static int rebuild(void *context, const char *node,
         return rc;
     if (mysql_copy_is_complete(session->ocf))
         return 0;
-    rc = mysql_copy_receive(session, node, ticket);
+    rc = mysql_blank_receive(session, node, ticket);
     if (rc == ENOSPC) {
         rc = mysql_session_start_empty(session);
         return rc == 0 ? EINPROGRESS : rc;
