@@ -141,6 +141,26 @@ static int find(struct mnl_socket *diag, struct search *search)
     return code;
 }
 
+/* The list has taken milliseconds, in which the client may have sent a request. */
+static bool is_still_chosen(struct mnl_socket *diag,
+                            const struct search *search,
+                            const struct inet_diag_msg *socket)
+{
+    struct search again = *search;
+    struct netlink ask;
+    struct inet_diag_req_v2 *body =
+        begin(&ask, SOCK_DIAG_BY_FAMILY, 0, socket->idiag_family);
+
+    again.found = (struct buf){0};
+    body->id = socket->id;
+    body->idiag_ext = 1U << (INET_DIAG_INFO - 1);
+    netlink_ask_on(diag, &ask, take_socket, &again);
+    const bool chosen = again.found.len > 0;
+
+    buf_free(&again.found);
+    return chosen;
+}
+
 /* All are found first, so that a client that connects again at once is not hit twice. */
 static int end_all(struct search *search, unsigned *ended)
 {
@@ -159,6 +179,9 @@ static int end_all(struct search *search, unsigned *ended)
     for (size_t i = 0; i < search->found.len / sizeof *sockets; i++) {
         int result;
 
+        if (search->choose != NULL &&
+            !is_still_chosen(diag, search, &sockets[i]))
+            continue;
         begin(&ask, SOCK_DESTROY, 0, sockets[i].idiag_family)->id =
             sockets[i].id;
         result = netlink_ask_on(diag, &ask, NULL, NULL);

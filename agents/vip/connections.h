@@ -20,7 +20,8 @@ struct connections_traffic {
 typedef bool connections_choice(const struct peer *peer,
                                 struct connections_traffic traffic, void *data);
 
-/* As connections_end, those that neither end has closed and that `choose` accepts. */
+/* As connections_end, those that neither end has closed and that `choose` accepts. It is asked again
+ * just before each one is ended. */
 int connections_end_chosen(const struct ip *ip, connections_choice *choose,
                            void *data, unsigned *ended);
 
