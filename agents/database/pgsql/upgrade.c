@@ -462,6 +462,8 @@ static bool reopen(const struct order_call *call)
     action_limit_progress(action, 0);
     action_forget_online(action);
     result = failover_promote(&action->failover);
+    /* Before the poolers are resumed. */
+    gate_open(call->ocf);
     events_note_promotion(action);
     return role_publish(action, result, true) == FAILOVER_DONE;
 }

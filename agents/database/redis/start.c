@@ -83,8 +83,6 @@ static int launch(const struct ocf *ocf, const struct redis_config *config,
         "--daemonize", "no", "--supervised", "no", "--replicaof",
         REDIS_NO_PRIMARY_HOST, REDIS_NO_PRIMARY_PORT, "--replica-read-only",
         "yes", "--min-replicas-to-write", "0",
-        /* Until it is seen to have data. */
-        "--replica-serve-stale-data", "no",
         /* A standby must hold all keys of its primary. */
         "--replica-ignore-maxmemory", "yes",
         /* It would crash after a failed save, and lose the data in its memory. */

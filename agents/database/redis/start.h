@@ -8,8 +8,7 @@
  *   If appendonly is set but only an RDB file exists, the server starts without an AOF.
  *   redis_observe_server enables it once the data are loaded.
  *
- *   It may lack the data, so it answers reads with MASTERDOWN while it has no link to a primary.
- *   redis_observe_server ends that once it has data.
+ *   If it turns out to be empty, redis_observe_server makes it answer reads with MASTERDOWN until it has data.
  *
  *   If the files have an error, the server starts with the last accepted ones (accepted.h).
  *   If the server ends during the start, the reason names the setting (refusal.h).
