@@ -46,6 +46,7 @@ libadmin_a_SOURCES = \
 	tools/setup/setup_fast.c tools/setup/setup_fast.h \
 	tools/setup/setup_lines.c tools/setup/setup_lines.h \
 	tools/setup/setup_plan.c tools/setup/setup_plan.h \
+	tools/setup/setup_pooler.c tools/setup/setup_pooler.h \
 	tools/setup/setup_progress.c tools/setup/setup_progress.h \
 	tools/setup/setup_second.c tools/setup/setup_second.h \
 	tools/setup/setup_server.c tools/setup/setup_server.h \
@@ -92,6 +93,7 @@ libadmin_a_SOURCES = \
 	tools/facts/group_compose.c \
 	tools/facts/lines.c tools/facts/lines.h \
 	tools/facts/pacemaker.c tools/facts/pacemaker.h \
+	tools/facts/pooler.c tools/facts/pooler.h \
 	tools/facts/pcs.c tools/facts/pcs.h \
 	tools/facts/remedy.c tools/facts/remedy.h \
 	tools/facts/replica.c tools/facts/replica.h \
@@ -167,7 +169,8 @@ hotwarm_order_LDFLAGS = $(AM_LDFLAGS) -Wl,--as-needed
 
 # Pacemaker's alert agent.
 pkglibexec_PROGRAMS += hotwarm-alert
-alert_cppflags = -DHOTWARM_ALERT='"$(pkglibexecdir)/hotwarm-alert"'
+alert_cppflags = -DHOTWARM_ALERT='"$(pkglibexecdir)/hotwarm-alert"' \
+	-DHOTWARM_PGBOUNCER='"$(pkglibexecdir)/hotwarm-pgbouncer"'
 hotwarm_alert_SOURCES = tools/alert.c
 hotwarm_alert_CPPFLAGS = $(AM_CPPFLAGS) $(alert_cppflags)
 hotwarm_alert_LDADD = $(event_libs) $(pure_libs) libusage.a

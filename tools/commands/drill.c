@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "agents/database/support/drill_step.h"
 #include "tools/commands/confirm.h"
 #include "tools/commands/move.h"
 #include "tools/commands/move_check.h"
@@ -19,6 +20,7 @@
 #include "tools/facts/failovers.h"
 #include "tools/facts/fencing.h"
 #include "tools/facts/lines.h"
+#include "tools/facts/pooler.h"
 #include "tools/facts/run.h"
 #include "tools/order/order.h"
 #include "tools/output/findings.h"
@@ -32,7 +34,8 @@ static const struct usage_option options[OPTIONS] = {
     [CHECK] = {.name = "check", .text = "Only shows what would happen."},
     [ADDRESS] = {.name = "address",
                  .value = "HOST",
-                 .text = "Writes there, not to the database's address."},
+                 .text =
+                     "Writes there, not to the database's address or pooler."},
     [LOGIN] = {.name = "login",
                .value = "USER",
                .text = "Writes as this user of PostgreSQL or Redis, with the "
@@ -85,7 +88,8 @@ static int step(struct drill *drill, const char *nodes, const char *name)
     const char *const *given = drill->call->given;
 
     return ORDER_STEP(
-        &drill->order, nodes, name, RESULT("address"),
+        &drill->order, nodes, name,
+        tree_has(drill->result, "pooler") ? DRILL_POOLER : RESULT("address"),
         given[LOGIN] != NULL ? given[LOGIN] : "", drill->password,
         given[DATABASE] != NULL ? given[DATABASE] : options[DATABASE].fallback,
         RULES_NUMBER(command_number(drill->call, TIMEOUT) + 2UL * STEP_S));
@@ -234,8 +238,13 @@ static void choose_client(struct drill *drill)
 static int choose_address(struct drill *drill, const json_t *cluster)
 {
     const char *address = drill->call->given[ADDRESS];
+    const json_t *pooler = pooler_find(cluster, drill->order.resource);
     bool is_source = false; /* of connections from the node that has it */
 
+    if (address == NULL && pooler != NULL && !cluster_is_disabled(pooler)) {
+        tree_string(drill->result, "pooler", tree_get_text(pooler, "name"));
+        address = cluster_parameter(drill->order.resource, "pooler_address");
+    }
     TREE_EACH (other, cluster, "resources") {
         if (address != NULL || !tree_is(other, "agent", "vip") ||
             cluster_anchor(cluster, other) != drill->order.resource ||
@@ -271,9 +280,10 @@ static int plan(struct drill *drill, json_t *cluster)
         return COMMAND_UNSAFE;
     choose_client(drill);
     tree_string(drill->result, "from", drill->from);
-    text_plain("While a client on %s writes to %s, the drill %s %s. All "
+    text_plain("While a client on %s writes to %s%s, the drill %s %s. All "
                "connections to %s will end.",
                RESULT("client"), RESULT("address"),
+               tree_has(drill->result, "pooler") ? " through its pooler" : "",
                IS(drill, "fence")   ? "reboots the whole node"
                : IS(drill, "crash") ? "kills the server on"
                                     : "moves the primary to",
@@ -292,7 +302,7 @@ static int cause_fault(struct drill *drill)
 
     if (IS(drill, "switchover"))
         return move_resource(drill->call, drill->order.resource,
-                             SURVEY("target"), timeout_s);
+                             SURVEY("target"), timeout_s, false);
     if (IS(drill, "crash"))
         return step(drill, drill->from, "drill-crash");
     const int code = run_tool_with_errors(
@@ -373,11 +383,13 @@ static bool survives_fault(struct drill *drill)
 
 static bool has_all_writes(struct drill *drill, const char *client)
 {
-    static const char *const keys[] = {"acknowledged", "gap_ms", "lost"};
+    static const char *const keys[] = {"acknowledged", "gap_ms", "lost",
+                                       "errors"};
+    const size_t count = tree_has(drill->result, "pooler") ? 4 : 3;
     const int code = step(drill, client, "drill-judge");
     char *rest = drill->order.answers[0].output;
 
-    for (size_t i = 0; i < 3 && *rest != '\0'; i++)
+    for (size_t i = 0; i < count && *rest != '\0'; i++)
         tree_number(drill->result, keys[i], strtoull(rest, &rest, 10));
     if (code != COMMAND_GOOD)
         return FAIL("the client has failed, so lost writes were not counted");
@@ -454,6 +466,9 @@ static void print(const json_t *result)
                    "WRITES:acknowledged", "LOST:lost",
                    "REDUNDANT AFTER MS:redundant_ms", "OK AFTER MS:ok_ms");
     json_decref(table);
+    if (tree_has(result, "errors"))
+        text_plain("Errors through the pooler: %s.",
+                   RULES_NUMBER(tree_get_number(result, "errors")));
     if (*to != '\0' && tree_is(result, "client", to))
         text_plain("The client ran on the new primary, so ARP was not tested.");
     if (*to != '\0')

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "agents/database/flow/record_store.h"
+#include "agents/database/node/pooler.h"
 #include "lib/buf.h"
 #include "lib/ocf.h"
 #include "tools/commands/move_check.h"
@@ -71,6 +72,8 @@ static struct {
     struct record_store_conn store;
     bool listed;  /* in the replica group, so the agents remove it */
     bool redated; /* its date is an early one */
+    bool careful; /* as for move_resource */
+    char late_pooler[ID_BYTES]; /* for which the agent has cancelled the move */
     uint64_t dated_ms;
 } held;
 
@@ -80,7 +83,8 @@ static bool list_constraint(void)
 
     store->deadline_ms = ocf_now_ms() + STORE_MS;
     return GROUP_QUERY(store, "SET", GROUP_KEY(store, MOVE_KEY, held.token),
-                       "1", "EX", LISTED_S) != NULL &&
+                       held.careful ? POOLER_CAREFUL : "1", "EX",
+                       LISTED_S) != NULL &&
            GROUP_QUERY(store, "HSET", GROUP_KEY(store, MOVES_KEY, NULL),
                        held.token, held.node) != NULL;
 }
@@ -182,6 +186,10 @@ static bool release(void)
     if (gone)
         GROUP_ASK(store, "HDEL", GROUP_KEY(store, MOVES_KEY, NULL), held.token);
     GROUP_ASK(store, "DEL", GROUP_KEY(store, MOVE_KEY, held.token));
+    snprintf(xpath, sizeof xpath, POOLER_CANCELLED, held.token);
+    snprintf(held.late_pooler, sizeof held.late_pooler, "%s",
+             record_store_text(
+                 GROUP_ASK(store, "GET", GROUP_KEY(store, MOVE_KEY, xpath))));
     record_store_close(store);
     return gone;
 }
@@ -276,6 +284,7 @@ int move_stop_once(const struct call *call, const json_t *resource,
 {
     int code;
 
+    held.careful = false;
     if (!settle_constrained(call, resource, node, timeout_s, true, &code))
         return COMMAND_FAILED;
     if (move_is_interrupted())
@@ -349,14 +358,21 @@ static int await_writes(const struct call *call, const char *name,
 }
 
 int move_resource(const struct call *call, const json_t *resource,
-                  const char *node, uint64_t timeout_s)
+                  const char *node, uint64_t timeout_s, bool careful)
 {
     const char *name = tree_get_text(resource, "name");
     uint64_t deadline_ms = ocf_now_ms() + timeout_s * 1000;
     int code;
 
+    held.careful = careful;
     if (!settle_constrained(call, resource, node, timeout_s, false, &code))
         return COMMAND_FAILED;
+    if (code != COMMAND_GOOD && *held.late_pooler != '\0')
+        return report_failure(COMMAND_UNSAFE,
+                              "%s was not moved, because a transaction has "
+                              "outlasted the pause of the pooler %s; wait for "
+                              "it, or add --long-statements=end",
+                              name, held.late_pooler);
     bool arrived = code == COMMAND_GOOD;
     if (arrived)
         code = settle(resource, node, timeout_s, false, move_is_interrupted);

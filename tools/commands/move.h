@@ -23,9 +23,10 @@
 
 #define MOVE_CONSTRAINT "hotwarm-switchover-" /* and the resource's name */
 
-/* `resource`: of facts/cluster.h. An exit code of command.h; errors are printed. */
+/* `resource`: of facts/cluster.h. An exit code of command.h; errors are printed. A `careful`
+ * move is cancelled, with COMMAND_UNSAFE, if a transaction outlasts the pause of a database's pooler. */
 int move_resource(const struct call *call, const json_t *resource,
-                  const char *node, uint64_t timeout_s);
+                  const char *node, uint64_t timeout_s, bool careful);
 
 /* Stops the instance on `node` by such a constraint. Pacemaker starts it again, because the
  * constraint is gone on return. */

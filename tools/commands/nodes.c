@@ -10,6 +10,7 @@
 #include "tools/commands/ready.h"
 #include "tools/facts/fast.h"
 #include "tools/facts/fencing.h"
+#include "tools/facts/pooler.h"
 #include "tools/facts/run.h"
 #include "tools/output/findings.h"
 #include "tools/output/report.h"
@@ -128,8 +129,9 @@ static void plan_database(const struct plan *plan, const json_t *database,
     if (fast_is_set(database) && voters < 3)
         set(plan, "parameters", name, "failover", "fenced");
     TREE_EACH (other, plan->cluster, "resources") {
-        if (tree_is(other, "agent", "vip") &&
-            cluster_anchor(plan->cluster, other) == database)
+        if ((tree_is(other, "agent", "vip") &&
+             cluster_anchor(plan->cluster, other) == database) ||
+            other == pooler_find(plan->cluster, database))
             place(plan, other, plan->witness);
     }
 }

@@ -442,7 +442,8 @@ static int run_step(const struct restart *restart, size_t at)
                                                            : restart->resource,
                                  node, restart->timeout_s)
                 : move_resource(restart->call, restart->resource, node,
-                                restart->timeout_s);
+                                restart->timeout_s,
+                                refuses_statements(restart->call));
     if (code == COMMAND_GOOD && restart->replicas != NULL)
         code =
             ready_await(restart->call, tree_get_text(restart->replicas, "name"),

@@ -49,12 +49,17 @@ static const json_t *member_of(const struct group *group, const char *node)
 
 /* ---- what to expect ---- */
 
+static bool refuses_statements(const struct call *call)
+{
+    return call->given[OPTION_LONG] != NULL &&
+           strcmp(call->given[OPTION_LONG], "refuse") == 0;
+}
+
 /* A move that ends them anyway does not wait for the next monitor, and --check has waited. */
 static void check_statements(const struct group *group, const struct call *call,
                              json_t *result)
 {
-    bool refuses = call->given[OPTION_LONG] != NULL &&
-                   strcmp(call->given[OPTION_LONG], "refuse") == 0;
+    bool refuses = refuses_statements(call);
 
     if (refuses && call->given[OPTION_CHECK] == NULL &&
         findings_count(result, SEVERITY_ERROR) == 0)
@@ -242,8 +247,12 @@ static int switch_over(const struct group *group, const struct call *call,
         return refused ? COMMAND_UNSAFE : COMMAND_GOOD;
     fflush(stdout);
     int code = move_resource(call, group->resource, node,
-                             command_number(call, OPTION_TIMEOUT));
-    tree_text(result, "verdict", code == COMMAND_GOOD ? "moved" : "failed");
+                             command_number(call, OPTION_TIMEOUT),
+                             refuses_statements(call));
+    tree_text(result, "verdict",
+              code == COMMAND_GOOD     ? "moved"
+              : code == COMMAND_UNSAFE ? "refused"
+                                       : "failed");
     if (code == COMMAND_GOOD && report_is_text())
         text_paragraph(TEXT_GOOD,
                        "Done: ", "%s serves on %s. No constraint is left.",

@@ -10,6 +10,7 @@
 #include <libxml/xpathInternals.h>
 
 #include "agents/database/handback/handback_order.h"
+#include "tools/facts/pooler.h"
 #include "tools/facts/run.h"
 #include "tools/output/findings.h"
 #include "tools/output/report.h"
@@ -35,6 +36,12 @@ enum { APPLY_MS = 60000, ID_BYTES = 1024, PATH_BYTES = 48 };
                                  "self::clone or self::group]"
 #define OWN_CONSTRAINTS                                                        \
     CONSTRAINTS "*[" NAMES("(@rsc|@with-rsc|@first|@then)") "]"
+#define POOLER                                                                 \
+    "/cib/configuration/resources/clone[primitive/instance_attributes/nvpair[" \
+    "@name='cmdline_options' and @value=concat('" POOLER_OPTIONS "', $name)]]"
+#define POOLER_CONSTRAINTS                                                     \
+    CONSTRAINTS "*[(@rsc|@with-rsc|@first|@then)=" POOLER                      \
+                "/descendant-or-self::*/@id]"
 #define OBSTACLES                                                              \
     ".//*[self::resource_ref or self::obj_ref][" NAMES(                        \
         "@id") "]/.. | "                                                       \
@@ -197,6 +204,7 @@ static void edit(struct cib *cib, enum leave_cib_change change)
     each(cib, WITH_PRIMARY, pin_colocated);
     each(cib, FOLLOWS "/ancestor::clone", pin_follower);
     each(cib, FOLLOWS, drop);
+    each(cib, POOLER_CONSTRAINTS " | " POOLER, drop);
     each(cib, OWN_CONSTRAINTS " | resources/*[@id=$top]", drop);
 }
 
@@ -306,7 +314,7 @@ int leave_cib_forecast(const json_t *resource, const char *primary,
     each(&cib, OBSTACLES, name_obstacle);
     each(&cib, FOLLOWS "/../.. | resources//*[@id=" WITH_PRIMARY "/@rsc]",
          name_pinned);
-    each(&cib, OWN_CONSTRAINTS, name_constraint);
+    each(&cib, OWN_CONSTRAINTS " | " POOLER_CONSTRAINTS, name_constraint);
     free_cib(&cib);
     return COMMAND_GOOD;
 }

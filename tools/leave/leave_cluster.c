@@ -193,7 +193,7 @@ static void make_order(struct leave *leave)
 static int describe(const struct leave *leave, bool continues)
 {
     static const char *const routing[] = {"agent_port", "http_port",
-                                          "role_command"};
+                                          "role_command", "pooler_address"};
     const char *name = leave->plan->name;
     const char *primary = tree_get_text(leave->result, "primary");
 

@@ -15,6 +15,7 @@
 #include "tools/output/text.h"
 #include "tools/setup/setup_lines.h"
 #include "tools/setup/setup_plan.h"
+#include "tools/setup/setup_pooler.h"
 #include "tools/setup/setup_progress.h"
 
 static const char KINDS[] =
@@ -28,6 +29,7 @@ enum {
     OPTION_APPLY,
     OPTION_CRM,
     OPTION_FAST,
+    OPTION_POOLER,
     OPTION_HTTP_PORT,
     OPTION_ROLE_COMMAND,
     OPTION_STANDBY_SITE,
@@ -59,6 +61,11 @@ static const struct usage_option options[OPTIONS] = {
          .text = "Sets failover=fast: a standby takes over without waiting for "
                  "fencing. The address and the database's balancers follow it. "
                  "Needs three voters, synchronous replication and nftables."},
+    [OPTION_POOLER] =
+        {.name = "pooler",
+         .text = "Runs PgBouncer on each node of a PostgreSQL database, and "
+                 "pauses it for planned moves. With --apply, also prints the "
+                 "files for a pooler beside the application."},
     [OPTION_HTTP_PORT] = {.name = "http-port",
                           .value = "PORT",
                           .text =
@@ -331,6 +338,10 @@ static bool take_options(const struct call *call, struct setup_wish *wish)
                       wish->agent, KINDS);
         return false;
     }
+    if (wish->pooler && strcmp(wish->agent, "pgsql") != 0) {
+        command_error("--pooler is for pgsql; the kind is %s", wish->agent);
+        return false;
+    }
     return take_name(call, OPTION_NAME, &wish->name) &&
            take_name(call, OPTION_GROUP, &wish->group) &&
            take_address(call->given[OPTION_ADDRESS], wish->address) &&
@@ -363,6 +374,10 @@ static void print_script(const json_t *result)
 
 static const char *what_is_missing(const json_t *result)
 {
+    if (tree_find(result, "findings", "subject",
+                  tree_get_text(result, "pooler")) != NULL &&
+        tree_has(result, "pooler"))
+        return "its pooler does not work";
     TREE_EACH (finding, result, "findings") {
         if (tree_has(finding, "node") &&
             !tree_is(finding, "severity", "advice"))
@@ -406,6 +421,7 @@ static void print(const json_t *result)
                            ? "takes no writes"
                            : "takes writes, but has no address");
     findings_print(result, leads);
+    setup_pooler_print(result);
 }
 
 /* ---- the command ---- */
@@ -439,8 +455,12 @@ static int conclude(const struct call *call, struct setup_cib *cib,
         is_new |= tree_is(step, "kind", "resource") &&
                   tree_is(step, "id", tree_get_text(result, "name"));
     fflush(stdout);
-    return setup_progress_watch(
+    const int code = setup_progress_watch(
         result, call, command_number(call, OPTION_TIMEOUT) * 1000, is_new);
+
+    if (code == COMMAND_GOOD && tree_has(result, "pooler"))
+        setup_pooler_describe(result);
+    return code;
 }
 
 static int set_up(const struct call *call, const struct setup_wish *wish,
@@ -492,6 +512,7 @@ static int setup_run(const struct call *call)
                               .roles = tree_object(lists, "roles"),
                               .additions = tree_object(lists, "additions"),
                               .fast = call->given[OPTION_FAST] != NULL,
+                              .pooler = call->given[OPTION_POOLER] != NULL,
                               .command = call->given[OPTION_APPLY] == NULL
                                              ? spell_command(call, &typed)
                                              : NULL};

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "agents/database/rules/node_list.h"
+#include "tools/commands/ready.h"
 #include "tools/doctor/doctor.h"
 #include "tools/facts/address.h"
 #include "tools/facts/corosync.h"
@@ -13,9 +14,11 @@
 #include "tools/facts/fencing.h"
 #include "tools/facts/group.h"
 #include "tools/facts/pcs.h"
+#include "tools/facts/pooler.h"
 #include "tools/leave/leave_cib.h"
 #include "tools/output/findings.h"
 #include "tools/setup/setup_fast.h"
+#include "tools/setup/setup_pooler.h"
 #include "tools/setup/setup_second.h"
 #include "tools/setup/setup_server.h"
 #include "tools/setup/setup_site.h"
@@ -35,10 +38,13 @@ struct plan {
 };
 
 /* Which nodes run a resource. */
-enum reach { DATA_NODES, VOTING_NODES };
+enum reach { DATA_NODES, VOTING_NODES, POOLER_NODES };
 
 static bool reaches(const struct plan *plan, enum reach reach, const char *node)
 {
+    if (reach == POOLER_NODES && !plan->is_new &&
+        ready_is_banned(plan->cluster, plan->database, node))
+        return false;
     return !tree_has(plan->wish->roles, node) ||
            (reach == VOTING_NODES &&
             tree_is(plan->wish->roles, node, "witness"));
@@ -405,6 +411,8 @@ static const char *keep_database(const struct plan *plan,
     tree_string(plan->result, "name", name);
     tree_string(plan->result, "group",
                 cluster_parameter(database, "replica_group"));
+    if (plan->wish->pooler)
+        setup_pooler_wish(plan->wish, plan->cluster, database, plan->result);
     /* In one step, because some are valid only together. */
     json_object_foreach (plan->wish->parameters, key, value) {
         if (!is_addition(plan, database, key))
@@ -462,6 +470,8 @@ static const char *plan_database(struct plan *plan)
            *values = json_object_get(step, "values");
     tree_string(plan->result, "name", name);
     tree_string(values, "replica_group", tree_get_text(plan->result, "group"));
+    if (wish->pooler)
+        setup_pooler_wish(wish, plan->cluster, NULL, plan->result);
     json_object_update(values, wish->parameters);
     check_standbys(plan, name);
     setup_server_ask_agent(plan->result, step, stores_data_here(plan));
@@ -595,6 +605,29 @@ static void plan_balancers(const struct plan *plan)
     }
 }
 
+/* No constraint ties it to the database, so its clients stay connected while a server restarts. */
+static void plan_pooler(const struct plan *plan)
+{
+    const json_t *pooler = pooler_find(plan->cluster, plan->database);
+    char usual[SETUP_CIB_ID_BYTES / 4];
+
+    if (pooler != NULL) {
+        tree_string(plan->result, "pooler", tree_get_text(pooler, "name"));
+        return;
+    }
+    snprintf(usual, sizeof usual, "%s-pooler",
+             tree_get_text(plan->result, "name"));
+    tree_string(plan->result, "pooler", new_name(plan, NULL, usual));
+    json_t *step =
+        add_resource(plan, tree_get_text(plan->result, "pooler"), "service");
+
+    setup_pooler_values(plan->result, plan->database,
+                        json_object_get(step, "values"));
+    setup_server_ask_agent(plan->result, step, false);
+    tree_object(step, "clone_meta");
+    make_clone(plan, step, POOLER_NODES);
+}
+
 json_t *setup_plan(const struct setup_wish *wish, const json_t *cluster,
                    struct setup_cib *cib, json_t *result)
 {
@@ -613,6 +646,8 @@ json_t *setup_plan(const struct setup_wish *wish, const json_t *cluster,
     setup_server_find_rivals(result, cib, wish->agent);
     plan_settings(&plan);
     plan_address(&plan, plan_database(&plan));
+    if (wish->pooler)
+        plan_pooler(&plan);
     order_existing_addresses(&plan);
     check_http_port(&plan);
     setup_site_check(result, wish, cluster, plan.is_new ? NULL : plan.database);

@@ -29,11 +29,11 @@ struct setup_wish {
     json_t *additions; /* those that an existing one gets too, by their names */
     json_t *address;   /* the parameters of ocf:hotwarm:vip; empty: none */
     json_t *roles;     /* "witness" or "without", by the node's name */
-    bool fast;
+    bool fast, pooler;
     const char *command; /* as it was typed, for a shell; NULL: with --apply */
 };
 
-/* Returns a new list of steps. Sets "name", "group" and "address" of `result` to the resources'
+/* Returns a new list of steps. Sets "name", "group", "address" and "pooler" of `result` to the resources'
  * names, and adds findings. The steps must not be used if one of these is an error. */
 json_t *setup_plan(const struct setup_wish *wish, const json_t *cluster,
                    struct setup_cib *cib, json_t *result);

@@ -15,6 +15,7 @@
 #include "tools/facts/run.h"
 #include "tools/facts/sites.h"
 #include "tools/output/text.h"
+#include "tools/setup/setup_pooler.h"
 
 /* Less than the failure-timeout, after which Pacemaker would try again. */
 enum { PERSISTS_MS = 40000, CLEANUP_MS = 60000, REPEAT_MS = 10000 };
@@ -243,6 +244,25 @@ static void look_at(const struct watch *watch, json_t *cluster, const char *key,
     group_free(&group);
 }
 
+/* The database serves without it. Its files come with the next monitor of each server. */
+static void look_at_pooler(const struct watch *watch, json_t *cluster,
+                           struct view *view)
+{
+    const char *name = tree_get_text(watch->result, "pooler");
+    const bool serving = view->serving;
+    char *why;
+
+    look_at(watch, cluster, "pooler", view);
+    view->serving = serving;
+    if (*name == '\0' || !view->serving || !view->settled ||
+        setup_pooler_works(cluster, tree_get_text(watch->result, "name"), &why))
+        return;
+    findings_add(view->health, SETUP_POOLER_FAILS, name,
+                 *why != '\0' ? why : "no answer in time");
+    view->stuck = true;
+    free(why);
+}
+
 static struct view look(const struct watch *watch)
 {
     struct view view = {
@@ -253,6 +273,7 @@ static struct view look(const struct watch *watch)
     look_at(watch, cluster, "group", &view);
     look_at(watch, cluster, "name", &view);
     look_at(watch, cluster, "address", &view);
+    look_at_pooler(watch, cluster, &view);
     json_decref(cluster);
     return view;
 }

@@ -1,6 +1,7 @@
 #include "agents/database/node/pooler.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -11,6 +12,7 @@
 #include <unistd.h>
 
 #include "agents/common/callback.h"
+#include "agents/common/cib.h"
 #include "agents/common/followers.h"
 #include "agents/common/launch.h"
 #include "agents/database/support/run_dir.h"
@@ -19,11 +21,18 @@ enum {
     RESUME_MS = 10000,
     ADDRESS_MS = 2000,
     GROUP_MS = 1000,
-    GRACE_MS = 200, /* for a pause to start, and to report its own time-out */
-    POLL_MS = 2
+    GRACE_MS = 200,  /* for a pause to start, and to report its own time-out */
+    HELD_MS = 10000, /* from a notification to its demotion */
+    DELETE_MS = 3000,
+    POLL_MS = 2,
+    TOKEN_BYTES = 32,
+    XPATH_BYTES = 128,
+    MOST = DATABASE_POOLERS_BYTES / 2 + NODES_MAX
 };
 
 #define VARIABLE "HOTWARM_POOLER"
+#define BLANKS " ,\t\n"
+#define HELD "pooler.held"
 #define PAUSING_LASTS_S "120"
 
 /* PgBouncer's error for a RESUME that has nothing to do. */
@@ -59,21 +68,48 @@ static struct debt read_debt(struct record_store_conn *store,
 
 /* --- in an action or a step --- */
 
-/* Without the parameter there is one pooler, which has no name. */
-static size_t list_poolers(const struct ocf *ocf,
-                           char text[DATABASE_POOLERS_BYTES],
-                           const char *poolers[DATABASE_POOLERS_BYTES])
-{
-    size_t count = 0;
+struct poolers {
+    size_t count;
+    const char *names[MOST]; /* NULL: a node that is left out now */
+    char text[DATABASE_POOLERS_BYTES];
+};
 
-    snprintf(text, DATABASE_POOLERS_BYTES, "%s",
-             ocf_text(ocf, DATABASE_POOLERS));
-    poolers[0] = "";
-    for (const char *word; (word = strsep(&text, " ,\t\n")) != NULL;) {
-        if (*word != '\0')
-            poolers[count++] = word;
+/* A node without the database, such as a witness, has no pooler. */
+static void add_nodes(struct action *action, const struct record *record,
+                      struct poolers *poolers)
+{
+    const struct nodes *nodes = &action->database.nodes;
+
+    for (size_t i = 0; i < nodes->count && poolers->count < MOST; i++) {
+        const struct node *node = &nodes->list[i];
+
+        poolers->names[poolers->count++] =
+            record_get(record, node->name) != NULL &&
+                    action->failover.is_online(action, node->name)
+                ? node->address
+                : NULL;
     }
-    return count > 0 ? count : 1;
+}
+
+/* Without the parameter there is one pooler, which has no name. */
+static void list_poolers(struct action *action, struct poolers *poolers)
+{
+    char *rest = poolers->text;
+    struct record record;
+
+    poolers->count = 0;
+    snprintf(rest, sizeof poolers->text, "%s",
+             ocf_text(action->ocf, DATABASE_POOLERS));
+    if (rest[strspn(rest, BLANKS)] == '\0')
+        poolers->names[poolers->count++] = "";
+    for (const char *word;
+         poolers->count < MOST && (word = strsep(&rest, BLANKS)) != NULL;) {
+        if (strcmp(word, "@nodes") != 0 && *word != '\0')
+            poolers->names[poolers->count++] = word;
+        else if (*word != '\0' &&
+                 record_store_group.read(&action->store, &record) == 0)
+            add_nodes(action, &record, poolers);
+    }
 }
 
 /* The process gets the pooler's lock file as its standard output. A resume has the lock from
@@ -107,56 +143,158 @@ static bool is_serving(struct action *action)
            record_is_primary(&record, action->self) && !record.ending;
 }
 
-void pooler_pause(struct action *action)
+static bool can_pause(const struct ocf *ocf)
+{
+    return ocf_given(ocf, DATABASE_PAUSE) && ocf_given(ocf, DATABASE_RESUME);
+}
+
+/* Returns the status of waitpid; -1 if there is no process. */
+static int await_pause(pid_t pid, uint64_t until_ms)
+{
+    int status = -1;
+
+    while (pid > 0 && waitpid(pid, &status, WNOHANG) == 0) {
+        if (ocf_now_ms() >= until_ms) {
+            kill(pid, SIGKILL);
+            kill(-pid, SIGKILL);
+            return SIGKILL;
+        }
+        poll(NULL, 0, POLL_MS);
+    }
+    return status;
+}
+
+/* Returns the name of a pooler whose pause has not ended in time, or NULL. */
+static const char *pause_all(struct action *action, struct poolers *poolers,
+                             bool goes_on)
 {
     const struct ocf *ocf = action->ocf;
-    uint64_t ms = (uint64_t)ocf_number(ocf, DATABASE_POOLER_TIMEOUT);
-    uint64_t until_ms;
-    const char *poolers[DATABASE_POOLERS_BYTES];
-    char text[DATABASE_POOLERS_BYTES];
-    pid_t pids[DATABASE_POOLERS_BYTES];
-    size_t count = list_poolers(ocf, text, poolers);
+    const uint64_t ms = (uint64_t)ocf_number(ocf, DATABASE_POOLER_TIMEOUT);
+    const char *late = NULL;
+    pid_t pids[MOST];
 
-    if (!ocf_given(ocf, DATABASE_PAUSE) || !ocf_given(ocf, DATABASE_RESUME) ||
-        !is_serving(action))
-        return;
-    for (size_t i = 0; i < count; i++)
-        pids[i] = start(ocf, false, i, poolers[i]);
-    until_ms = budget_within_ms(&action->database, BUDGET_STOP, ms + GRACE_MS);
-    for (size_t i = 0; i < count; i++) {
-        int status = -1;
+    list_poolers(action, poolers);
+    for (size_t i = 0; i < poolers->count; i++)
+        pids[i] = poolers->names[i] != NULL
+                      ? start(ocf, false, i, poolers->names[i])
+                      : 0;
+    const uint64_t until_ms =
+        budget_within_ms(&action->database, BUDGET_STOP, ms + GRACE_MS);
 
-        while (pids[i] > 0 && waitpid(pids[i], &status, WNOHANG) == 0) {
-            if (ocf_now_ms() >= until_ms) {
-                kill(pids[i], SIGKILL);
-                kill(-pids[i], SIGKILL);
-                break;
-            }
-            poll(NULL, 0, POLL_MS);
-        }
-        if (status != 0)
+    for (size_t i = 0; i < poolers->count; i++) {
+        const int status = pids[i] != 0 ? await_pause(pids[i], until_ms) : 0;
+
+        if (status == SIGKILL)
+            late = poolers->names[i];
+        if (status != 0 && (goes_on || status != SIGKILL))
             ocf_log(ocf, LOG_WARNING,
                     "the move goes on without a pause of the pooler %s",
-                    poolers[i]);
+                    poolers->names[i]);
     }
+    return late;
+}
+
+/* Whether pooler_prepare has paused them for a demotion that is about to come. */
+static bool is_held(const struct ocf *ocf, uint64_t for_ms)
+{
+    char until[RUN_DIR_NOTE_BYTES];
+
+    return ocf_now_ms() + for_ms <
+           strtoull(run_dir_read_note(ocf, HELD, until), NULL, 10);
+}
+
+void pooler_pause(struct action *action)
+{
+    struct poolers poolers;
+
+    if (can_pause(action->ocf) && !is_held(action->ocf, GROUP_MS) &&
+        is_serving(action))
+        pause_all(action, &poolers, true);
+    run_dir_remove(action->ocf, HELD);
 }
 
 void pooler_resume(struct action *action)
 {
-    const char *poolers[DATABASE_POOLERS_BYTES];
-    char text[DATABASE_POOLERS_BYTES];
-    size_t count = ocf_given(action->ocf, DATABASE_RESUME)
-                       ? list_poolers(action->ocf, text, poolers)
-                       : 0;
+    const bool opened = action->failover.out.opened;
+    struct poolers poolers;
 
+    if (!ocf_given(action->ocf, DATABASE_RESUME) ||
+        (!opened && is_held(action->ocf, 0)))
+        return;
+    list_poolers(action, &poolers);
     if (action->failover.out.relays || action->failover.out.in_trial)
         setenv("HOTWARM_SITE", "standby", 1);
-    for (size_t i = 0; i < count; i++) {
-        if (action->failover.out.opened ||
-            read_debt(&action->store, poolers[i]).owed)
-            start(action->ocf, true, i, poolers[i]);
+    for (size_t i = 0; i < poolers.count; i++) {
+        if (poolers.names[i] != NULL &&
+            (opened || read_debt(&action->store, poolers.names[i]).owed))
+            start(action->ocf, true, i, poolers.names[i]);
     }
     unsetenv("HOTWARM_SITE");
+}
+
+/* --- a move that must end no transaction --- */
+
+static bool find_careful_move(struct record_store_conn *store,
+                              char token[TOKEN_BYTES])
+{
+    if (GROUP_ASK(store, "HKEYS", GROUP_KEY(store, MOVES_KEY, NULL)) == NULL)
+        return false;
+    struct redisReply *moves = store->reply;
+    bool found = false;
+
+    store->reply = NULL; /* the next command would free it */
+    for (size_t i = 0; i < moves->elements && !found; i++)
+        found = sscanf(record_store_text(moves->element[i]), "%31[0-9-]",
+                       token) == 1 &&
+                strcmp(record_store_text(GROUP_ASK(
+                           store, "GET", GROUP_KEY(store, MOVE_KEY, token))),
+                       POOLER_CAREFUL) == 0;
+    freeReplyObject(moves);
+    return found;
+}
+
+/* Without its constraint, Pacemaker aborts the transition before the demotion. */
+static void cancel_move(struct action *action, const char *token,
+                        const char *pooler)
+{
+    struct record_store_conn *store = &action->store;
+    char text[XPATH_BYTES];
+
+    run_dir_remove(action->ocf, HELD);
+    snprintf(text, sizeof text, POOLER_CANCELLED, token);
+    store->deadline_ms = ocf_now_ms() + GROUP_MS;
+    GROUP_ASK(store, "SETEX", GROUP_KEY(store, MOVE_KEY, text), PAUSING_LASTS_S,
+              *pooler != '\0' ? pooler : "(without a name)");
+    snprintf(text, sizeof text, MOVE_XPATH, token);
+    if (!cib_delete(text, budget_soon_ms(action->ocf, BUDGET_STOP, DELETE_MS)))
+        return;
+    ocf_log(action->ocf, LOG_NOTICE,
+            "cancelled the move: the pooler %s has not paused in time", pooler);
+    store->deadline_ms = ocf_now_ms() + GROUP_MS;
+    pooler_resume(action);
+}
+
+void pooler_prepare(struct ocf *ocf)
+{
+    const uint64_t ms = (uint64_t)ocf_number(ocf, DATABASE_POOLER_TIMEOUT);
+    const char *successor = getenv("OCF_RESKEY_CRM_meta_notify_promote_uname");
+    char token[TOKEN_BYTES];
+    struct poolers poolers;
+    struct action action;
+
+    if (!can_pause(ocf) || successor == NULL ||
+        successor[strspn(successor, " ")] == '\0')
+        return;
+    action_begin_apart(&action, ocf);
+    action.store.deadline_ms = ocf_now_ms() + GROUP_MS;
+    if (is_serving(&action) && find_careful_move(&action.store, token)) {
+        run_dir_note(ocf, HELD, "%" PRIu64, ocf_now_ms() + ms + HELD_MS);
+        const char *late = pause_all(&action, &poolers, false);
+
+        if (late != NULL)
+            cancel_move(&action, token, late);
+    }
+    action_end(&action);
 }
 
 bool pooler_lacks_resume(const struct ocf *ocf)

@@ -18,6 +18,15 @@
 
 #include "agents/database/node/action.h"
 
+/* The value of a MOVE_KEY whose move must end no transaction, and the token of the MOVE_KEY that names the
+ * pooler for which it was cancelled. */
+#define POOLER_CAREFUL "careful"
+#define POOLER_CANCELLED "%s.cancelled"
+
+/* In the notification before a demotion, which itself cannot be refused. For such a move, the primary pauses
+ * the poolers now. If one takes too long, it removes the move's constraint, and resumes them. */
+void pooler_prepare(struct ocf *ocf);
+
 /* Before a planned move. Does nothing unless this server is still the record's primary. Waits
  * for about pooler_timeout at most. */
 void pooler_pause(struct action *action);

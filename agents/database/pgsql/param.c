@@ -1,5 +1,6 @@
 #include "agents/database/pgsql/param.h"
 
+#include <arpa/inet.h>
 #include <fnmatch.h>
 #include <string.h>
 
@@ -15,6 +16,14 @@ static bool is_role(const char *text)
 static bool is_conninfo(const char *text)
 {
     return strstr(text, "password") == NULL;
+}
+
+static bool is_address(const char *text)
+{
+    struct in6_addr bytes;
+
+    return inet_pton(AF_INET, text, &bytes) == 1 ||
+           inet_pton(AF_INET6, text, &bytes) == 1;
 }
 
 #define TEXT(NAME, FLAGS, SHORT, LONG)                                         \
@@ -169,6 +178,24 @@ const struct ocf_param pgsql_param_table[PGSQL_PARAMS] = {
                            .max = 9999,
                            .shortdesc = "Full backups to keep",
                            .longdesc = "With 0, pgbackrest.conf decides."},
+    [PGSQL_POOLER_ADDRESS] =
+        {.name = "pooler_address",
+         .type = OCF_TYPE_STRING,
+         .flags = OCF_RELOADABLE,
+         .accepts = is_address,
+         .allowed = "an IPv4 or IPv6 address",
+         .shortdesc = "The database's address, for its PgBouncer",
+         .longdesc = "hotwarm setup --pooler sets it. Each node then keeps the "
+                     "files of a PgBouncer that connects to this address, and "
+                     "the primary keeps the role hotwarm_pooler."},
+    [PGSQL_POOLER_PORT] = {.name = "pooler_port",
+                           .type = OCF_TYPE_INTEGER,
+                           .flags = OCF_RELOADABLE,
+                           .fallback = "6432",
+                           .min = 1,
+                           .max = 65535,
+                           .shortdesc = "Port of that PgBouncer",
+                           .longdesc = "After a change, restart the poolers."},
     [PGSQL_STOP_ESCALATE_STANDBY] = DATABASE_PARAM_UNUSED(
         "stop_escalate_in_slave", NULL, "stop_escalate applies to both roles."),
     [PGSQL_PSQL] = DATABASE_PARAM_UNUSED("psql", NULL,

@@ -30,6 +30,8 @@ enum pgsql_param {
     PGSQL_BACKUP_EVERY,
     PGSQL_BACKUP_HOUR,
     PGSQL_BACKUP_KEEP,
+    PGSQL_POOLER_ADDRESS,
+    PGSQL_POOLER_PORT,
     /* Accepted and ignored. */
     PGSQL_STOP_ESCALATE_STANDBY,
     PGSQL_PSQL,

@@ -17,6 +17,7 @@
 #include "agents/database/node/turn.h"
 #include "agents/database/pgsql/demote.h"
 #include "agents/database/pgsql/param.h"
+#include "agents/database/pgsql/pgbouncer.h"
 #include "agents/database/pgsql/rebuild.h"
 #include "agents/database/pgsql/script.h"
 #include "agents/database/pgsql/shutdown.h"
@@ -461,6 +462,9 @@ static bool reopen(const struct order_call *call)
     action_forget_online(action);
     result = failover_promote(&action->failover);
     events_note_promotion(action);
+    /* pg_upgrade leaves out the function that the pooler's waiting logins need. */
+    if (result == FAILOVER_DONE && session->conn != NULL)
+        pgsql_pgbouncer_tend(session);
     return role_publish(action, result, true) == FAILOVER_DONE;
 }
 
