@@ -97,7 +97,6 @@ static void list_poolers(struct action *action, struct poolers *poolers)
     char *rest = poolers->text;
     struct record record;
 
-    poolers->count = 0;
     snprintf(rest, sizeof poolers->text, "%s",
              ocf_text(action->ocf, DATABASE_POOLERS));
     if (rest[strspn(rest, BLANKS)] == '\0')
@@ -205,7 +204,7 @@ static bool is_held(const struct ocf *ocf, uint64_t for_ms)
 
 void pooler_pause(struct action *action)
 {
-    struct poolers poolers;
+    struct poolers poolers = {0};
 
     if (can_pause(action->ocf) && !is_held(action->ocf, GROUP_MS) &&
         is_serving(action))
@@ -216,7 +215,7 @@ void pooler_pause(struct action *action)
 void pooler_resume(struct action *action)
 {
     const bool opened = action->failover.out.opened;
-    struct poolers poolers;
+    struct poolers poolers = {0};
 
     if (!ocf_given(action->ocf, DATABASE_RESUME) ||
         (!opened && is_held(action->ocf, 0)))
@@ -279,7 +278,7 @@ void pooler_prepare(struct ocf *ocf)
     const uint64_t ms = (uint64_t)ocf_number(ocf, DATABASE_POOLER_TIMEOUT);
     const char *successor = getenv("OCF_RESKEY_CRM_meta_notify_promote_uname");
     char token[TOKEN_BYTES];
-    struct poolers poolers;
+    struct poolers poolers = {0};
     struct action action;
 
     if (!can_pause(ocf) || successor == NULL ||

@@ -131,7 +131,10 @@ static bool describe(struct pgsql_session *session, const char *secret,
         pgsql_conn_text(session->conn, "tls"), (intmax_t)own.st_ctim.tv_sec,
         own.st_ctim.tv_nsec, digest(secret));
     const int rc = pgsql_pgbouncer_rules_add(
-        session->conn, ocf_text(ocf, PGSQL_POOLER_ADDRESS), text);
+        session->conn, ocf_text(ocf, PGSQL_POOLER_ADDRESS),
+        node_list_delay_s(ocf_text(ocf, DATABASE_DELAYED),
+                          session->database->self) > 0,
+        text);
 
     return rc == 0 ||
            (rc != EINVAL && fail(ocf, pgsql_conn_error(session->conn)));

@@ -18,10 +18,10 @@
     "chr(10))) WITH ORDINALITY l (line, n) WHERE line ~ "                      \
     "'^[^#]*\"(all|same[a-z]*|replication|[+][^\"]*)\"')"
 
-/* For the database `d` and the user `u` of a rule. */
+/* For the database `d` and the user `u` of a rule. Takes whether this node is delayed. */
 #define WORDS                                                                  \
     "SELECT (file, line_number) IN (TABLE quoted) OR (pg_is_in_recovery() "    \
-    "AND current_setting('recovery_min_apply_delay') <> '0' AND "              \
+    "AND %s AND "                                                              \
     "(d ~ '^(/|samerole$|samegroup$)' OR u ~ '^[+/]')) AS vague, "             \
     "patterns AND left(d, 1) = '/' AS d_pattern, "                             \
     "patterns AND left(u, 1) = '/' AS u_pattern FROM (SELECT "                 \
@@ -94,7 +94,7 @@ static void list_addresses(struct buf *list)
 
 /* The planner expects thousands of rules, and would compile the query for seconds. */
 int pgsql_pgbouncer_rules_add(struct pgsql_conn *conn, const char *moving,
-                              struct buf *text)
+                              bool delayed, struct buf *text)
 {
     struct buf own = {0};
 
@@ -112,7 +112,7 @@ int pgsql_pgbouncer_rules_add(struct pgsql_conn *conn, const char *moving,
         "LATERAL (" NETWORKS ") n (net) "
         "WHERE type NOT IN ('local', 'hostgssenc') AND users IS NOT NULL AND "
         "NOT (vague AND admits)",
-        buf_text(&own), moving);
+        delayed ? "true" : "false", buf_text(&own), moving);
 
     buf_free(&own);
     if (!good || pgsql_conn_number(conn, "errors") > 0)

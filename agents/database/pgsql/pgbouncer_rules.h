@@ -26,6 +26,6 @@
 /* Appends the lines. `moving` is an address that does not count as this node's, so that a move changes nothing.
  * Returns 0; EINVAL if pg_hba.conf has an error; or EIO if the connection has one. */
 int pgsql_pgbouncer_rules_add(struct pgsql_conn *conn, const char *moving,
-                              struct buf *text);
+                              bool delayed, struct buf *text);
 
 #endif
