@@ -193,6 +193,7 @@ void setup_pooler_describe(json_t *result)
     const unsigned minor = installed_minor();
 
     tree_string(result, "pooler_port", pooler_port(database));
+    tree_string(result, "poolers", cluster_parameter(database, "poolers"));
     if (minor > 0)
         tree_text(result, "pooler_version", "1.%u", minor);
     add_file(result, user, "pgbouncer.ini");
@@ -238,8 +239,8 @@ void setup_pooler_print(const json_t *result)
                "any node. Install pgbouncer on that HOST, and type:");
     printf("    scp " POOLER_DIRECTORY "%s/application/* HOST:/etc/pgbouncer/\n"
            "    ssh HOST systemctl restart pgbouncer\n"
-           "    pcs resource update %s poolers='@nodes HOST'\n",
-           name, name);
+           "    pcs resource update %s poolers='%s HOST'\n",
+           name, name, tree_get_text(result, "poolers"));
     text_plain("That copies userlist.txt, with the pooler's own password, and "
                "these files:");
     TREE_EACH (file, result, "files") {

@@ -17,7 +17,7 @@ void setup_pooler_values(const json_t *result, const json_t *database,
  * text. True without a try if this node has no server, and so no password. */
 bool setup_pooler_works(const json_t *cluster, const char *name, char **why);
 
-/* Adds "pooler_port", "pooler_version" and the "files" for a pooler beside the application, as far as this
+/* Adds "pooler_port", "poolers", "pooler_version" and the "files" for a pooler beside the application, as far as this
  * node has them. */
 void setup_pooler_describe(json_t *result);
 
