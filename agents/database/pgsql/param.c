@@ -236,6 +236,11 @@ bool pgsql_param_is_sync(const struct ocf *ocf)
     return strcmp(ocf_text(ocf, PGSQL_MODE), "async") != 0;
 }
 
+bool pgsql_param_has_pooler(const struct ocf *ocf)
+{
+    return *ocf_text(ocf, PGSQL_POOLER_ADDRESS) != '\0';
+}
+
 /* libpq takes the last value of a keyword, so this one replaces the agent's time-out for a standby. */
 static bool has_options(const char *conninfo)
 {

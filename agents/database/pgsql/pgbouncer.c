@@ -32,11 +32,6 @@ static const char tls_query[] =
     "current_setting('data_directory') || '/' || name END) p (path) "
     "WHERE current_setting('ssl') = 'on'";
 
-bool pgsql_pgbouncer_is_set(const struct ocf *ocf)
-{
-    return *ocf_text(ocf, PGSQL_POOLER_ADDRESS) != '\0';
-}
-
 const char *pgsql_pgbouncer_dir(const struct ocf *ocf, char path[PATH_MAX])
 {
     snprintf(path, PATH_MAX, "%s-pooler/%s", paths_run_dir(),
@@ -190,7 +185,7 @@ void pgsql_pgbouncer_tend(struct pgsql_session *session)
                                       session->paths.dir.uid,
                                       session->paths.dir.gid};
 
-    if (!pgsql_pgbouncer_is_set(ocf) && !smallfile_exists(&dir, "applied"))
+    if (!pgsql_param_has_pooler(ocf) && !smallfile_exists(&dir, "applied"))
         return;
     if (!run_dir_lock(ocf, "pgbouncer.lock", ocf_now_ms() + SCRIPT_MS) ||
         !pgsql_conn_query(session->conn,
@@ -198,7 +193,7 @@ void pgsql_pgbouncer_tend(struct pgsql_session *session)
         return;
     const bool primary = pgsql_conn_number(session->conn, "standby") == 0;
 
-    if (!pgsql_pgbouncer_is_set(ocf)) {
+    if (!pgsql_param_has_pooler(ocf)) {
         remove_all(session, &dir, primary);
         return;
     }

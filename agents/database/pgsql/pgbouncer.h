@@ -22,8 +22,6 @@
 
 #include "agents/database/pgsql/session.h"
 
-bool pgsql_pgbouncer_is_set(const struct ocf *ocf);
-
 /* Returns `path`. */
 const char *pgsql_pgbouncer_dir(const struct ocf *ocf, char path[PATH_MAX]);
 
