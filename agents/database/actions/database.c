@@ -197,6 +197,7 @@ static int run_notify(struct ocf *ocf)
     if (lifecycle_is_notice("pre", "demote") && self != NULL) {
         demotion_prepare(ocf, self);
         demotion_avert_restart(ocf, self);
+        pooler_prepare(ocf);
     }
     if (lifecycle_is_notice("pre", "stop") && self != NULL &&
         demotion_spares_primary())

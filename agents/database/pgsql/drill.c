@@ -2,6 +2,8 @@
 #include <string.h>
 
 #include "agents/database/pgsql/param.h"
+#include "agents/database/pgsql/pgbouncer.h"
+#include "agents/database/pgsql/pgbouncer_logins.h"
 #include "agents/database/pgsql/session.h"
 #include "agents/database/support/drill_step.h"
 
@@ -16,11 +18,17 @@ static void add_quoted(struct buf *to, const char *lead, const char *text,
     buf_printf(to, "%c", quote);
 }
 
+static bool is_pooled(const struct drill_link *link)
+{
+    return strcmp(link->host, DRILL_POOLER) == 0;
+}
+
 static bool scratch(struct drill_link *link, enum drill_scratch what)
 {
     struct pgsql_session *session = link->context;
-    const char *role = *link->user != '\0'
-                           ? link->user
+    const char *role = *link->user != '\0' ? link->user
+                       : is_pooled(link)
+                           ? PGSQL_PGBOUNCER_ROLE
                            : ocf_text(session->ocf, PGSQL_REPUSER);
     struct buf sql = {0};
 
@@ -55,13 +63,18 @@ static bool open_conn(struct drill_link *link)
 {
     struct pgsql_session *session = link->context;
     const struct database_kind *kind = ocf_kind(session->ocf);
-    char own[PGSQL_SESSION_CONNINFO_BYTES] = "";
+    char own[PGSQL_SESSION_CONNINFO_BYTES] = "", dir[PATH_MAX];
+    const bool pooled = is_pooled(link);
     struct buf text = {0};
 
     if (link->settings == NULL) {
         if (!pgsql_session_find_paths(session))
             return false;
-        if (*link->user == '\0') {
+        if (*link->user == '\0' && pooled) {
+            buf_printf(&text,
+                       "user=" PGSQL_PGBOUNCER_ROLE " passfile=%s/pgpass ",
+                       pgsql_pgbouncer_dir(session->ocf, dir));
+        } else if (*link->user == '\0') {
             pgsql_session_conninfo(session, session->database->self, DRILL_NAME,
                                    own);
         } else {
@@ -70,17 +83,23 @@ static bool open_conn(struct drill_link *link)
         }
         /* With a copy's options, a commit would wait for no standby. */
         buf_printf(&text, "%s options='' hostaddr='' port=%u", own,
-                   kind->port(session));
+                   pooled
+                       ? (unsigned)ocf_number(session->ocf, PGSQL_POOLER_PORT)
+                       : kind->port(session));
         /* A node's certificate need not name the floating address. */
         if (strstr(own, "verify-full") != NULL)
             buf_printf(&text, " sslmode=verify-ca");
-        add_quoted(&text, " host=", link->host, '\'', '\\');
+        add_quoted(&text, " host=",
+                   pooled ? database_address(session->database,
+                                             session->database->self)
+                          : link->host,
+                   '\'', '\\');
         add_quoted(&text, " dbname=", link->database, '\'', '\\');
         link->settings = buf_text(&text);
     }
     link->conn =
-        pgsql_libpq_open(link->settings, "false", session->paths.dir.uid,
-                         link->deadline_ms, link->why);
+        pgsql_libpq_open(link->settings, pooled ? NULL : "false",
+                         session->paths.dir.uid, link->deadline_ms, link->why);
     return link->conn != NULL;
 }
 

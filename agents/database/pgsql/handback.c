@@ -8,6 +8,7 @@
 #include "agents/common/launch.h"
 #include "agents/common/paths.h"
 #include "agents/database/pgsql/param.h"
+#include "agents/database/pgsql/pgbouncer_logins.h"
 #include "agents/database/pgsql/retention.h"
 #include "agents/database/pgsql/session.h"
 #include "agents/database/pgsql/slot_frozen.h"
@@ -144,8 +145,8 @@ static int write_statements(const struct pgsql_session *session,
     buf_printf(
         &sql, "%s\n",
         "DO $$ DECLARE r regrole; BEGIN FOR r IN SELECT oid FROM pg_roles "
-        "WHERE "
-        "rolreplication AND shobj_description(oid, 'pg_authid') = 'hotwarm' "
+        "WHERE (rolreplication OR rolname = '" PGSQL_PGBOUNCER_ROLE "') "
+        "AND shobj_description(oid, 'pg_authid') = 'hotwarm' "
         "LOOP EXECUTE format('ALTER ROLE %1$s NOLOGIN PASSWORD NULL; "
         "ALTER ROLE %1$s IN DATABASE template0 RESET ALL; "
         "REVOKE ALL ON DATABASE postgres FROM %1$s; REVOKE ALL ON FUNCTION "
@@ -192,6 +193,8 @@ static int prepare(void *context, struct handback *handback)
     rc = write_settings(session, handback);
     if (rc == 0 && handback->source == NULL)
         rc = write_statements(session, handback);
+    if (rc == 0 && handback->source == NULL)
+        pgsql_pgbouncer_logins_remove(session);
     /* It shortens the shutdown. */
     pgsql_conn_query(session->conn, "CHECKPOINT");
     pgsql_session_disconnect(session);

@@ -15,13 +15,28 @@
 
 enum {
     LINE_BYTES = 512,
-    PEERS_BYTES = NODES_MAX * NODES_NAME_BYTES + LINE_BYTES,
+    PEERS_BYTES =
+        NODES_MAX * NODES_NAME_BYTES + DATABASE_POOLERS_BYTES + LINE_BYTES,
     HEAD_BYTES = PEERS_BYTES + 2 * LINE_BYTES
 };
 
 static const char hba_file[] = "hotwarm.hba";
 
-/* Makes "TYPE ROLE [site=ADDRESS] ADDRESS...". False if the nodes are unknown. */
+/* On the primary's node, the pooler may connect from the database's address. */
+static void add_poolers(const struct ocf *ocf, char *words, size_t size)
+{
+    const char *rest = ocf_text(ocf, DATABASE_POOLERS);
+    size_t len = (size_t)snprintf(words, size, " -- %s",
+                                  ocf_text(ocf, PGSQL_POOLER_ADDRESS));
+    char host[NODES_NAME_BYTES];
+
+    while (len < size && node_list_next(&rest, host, sizeof host)) {
+        if (*host != '-' && names_is_name(host, "-_.:", sizeof host))
+            len += (size_t)snprintf(words + len, size - len, " %s", host);
+    }
+}
+
+/* Makes "TYPE ROLE [site=ADDRESS] ADDRESS... [-- POOLER...]". False if the nodes are unknown. */
 static bool list_peers(const struct ocf *ocf, bool tls, char peers[PEERS_BYTES])
 {
     static struct nodes nodes;
@@ -41,6 +56,8 @@ static bool list_peers(const struct ocf *ocf, bool tls, char peers[PEERS_BYTES])
     for (size_t i = 0; i < nodes.count; i++)
         len += (size_t)snprintf(peers + len, PEERS_BYTES - len, " %s",
                                 nodes.list[i].address);
+    if (pgsql_param_has_pooler(ocf))
+        add_poolers(ocf, peers + len, PEERS_BYTES - len);
     return nodes.count > 0;
 }
 

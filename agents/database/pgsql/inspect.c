@@ -3,6 +3,7 @@
 #include "agents/database/pgsql/check_config.h"
 #include "agents/database/pgsql/check_databases.h"
 #include "agents/database/pgsql/check_node.h"
+#include "agents/database/pgsql/check_pooler.h"
 #include "agents/database/pgsql/check_server.h"
 
 bool pgsql_inspect(void *context, struct inspection *inspection)
@@ -16,6 +17,7 @@ bool pgsql_inspect(void *context, struct inspection *inspection)
     pgsql_check_node(session, inspection);
     pgsql_check_server(session, inspection);
     pgsql_check_databases(session, inspection);
+    pgsql_check_pooler(session, inspection);
     pgsql_conn_set_deadline(session->conn, session->database->deadline_ms);
     return true;
 }

@@ -12,6 +12,7 @@ dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-restore
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-trial
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-config
 dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-handback
+dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-pgbouncer
 
 driver_sources += \
 	agents/database/pgsql/account.c agents/database/pgsql/account.h \
@@ -22,6 +23,7 @@ driver_sources += \
 	agents/database/pgsql/check_config.c agents/database/pgsql/check_config.h \
 	agents/database/pgsql/check_databases.c agents/database/pgsql/check_databases.h \
 	agents/database/pgsql/check_node.c agents/database/pgsql/check_node.h \
+	agents/database/pgsql/check_pooler.c agents/database/pgsql/check_pooler.h \
 	agents/database/pgsql/check_server.c agents/database/pgsql/check_server.h \
 	agents/database/pgsql/clients.c agents/database/pgsql/clients.h \
 	agents/database/pgsql/config.c agents/database/pgsql/config.h \
@@ -43,6 +45,9 @@ driver_sources += \
 	agents/database/pgsql/mode.c agents/database/pgsql/mode.h \
 	agents/database/pgsql/param.c agents/database/pgsql/param.h \
 	agents/database/pgsql/paths.c agents/database/pgsql/paths.h \
+	agents/database/pgsql/pgbouncer.c agents/database/pgsql/pgbouncer.h \
+	agents/database/pgsql/pgbouncer_logins.c agents/database/pgsql/pgbouncer_logins.h \
+	agents/database/pgsql/pgbouncer_rules.c agents/database/pgsql/pgbouncer_rules.h \
 	agents/database/pgsql/position.c agents/database/pgsql/position.h \
 	agents/database/pgsql/promote.c agents/database/pgsql/promote.h \
 	agents/database/pgsql/pulse.c agents/database/pgsql/pulse.h \

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agents/database/pgsql/param.h"
+#include "agents/database/pgsql/pgbouncer.h"
 #include "agents/database/pgsql/standby_settings.h"
 
 static const char AGENTS[] =
@@ -177,6 +178,7 @@ static int confirm(void *context)
             &session->paths, pgsql_conn_text(session->conn, "current_database"),
             session->database->deadline_ms, why))
         return ORDER_STEP_FAIL("the server does not answer");
+    pgsql_pgbouncer_tend(session);
     return *why != '\0' && ORDER_STEP_FAIL("new clients are refused: %s", why);
 }
 

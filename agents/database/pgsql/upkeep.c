@@ -11,6 +11,7 @@
 #include "agents/database/pgsql/full_disk.h"
 #include "agents/database/pgsql/hba.h"
 #include "agents/database/pgsql/mode.h"
+#include "agents/database/pgsql/pgbouncer.h"
 #include "agents/database/pgsql/restoring.h"
 #include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/slot_copies.h"
@@ -45,6 +46,8 @@ static int tend_before(struct pgsql_session *session)
         return pgsql_session_change_failed(session, "cannot reload");
     pgsql_copy_shrink_kept(paths);
     pgsql_account_apply_key(paths, primary ? conn : NULL);
+    if (ocf_meta("interval", 0) > 0 && !session->database->urgent)
+        pgsql_pgbouncer_tend(session);
     if (primary)
         return 0;
     /* Its last changes as a primary, before the next one looks for its slots. */

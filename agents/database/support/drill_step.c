@@ -24,7 +24,7 @@ enum { WRITERS = 4, WARM_UP = 50, NUMBERS = 1 << 20 };
 /* A file that the client's processes and the steps map. */
 struct journal {
     _Atomic uint64_t until_ms, last_ms, gap_ms;
-    _Atomic unsigned next, count, newest_writer;
+    _Atomic unsigned next, count, errors, newest_writer;
     unsigned syn_us; /* how long a writer waits for the answer to its SYN */
     char why[DRILL_WHY_BYTES];
     bool acknowledged[NUMBERS];
@@ -100,6 +100,7 @@ static void write_numbers(struct drill_link *link, struct journal *journal,
             journal->newest_writer = writer;
         poll(NULL, 0, PAUSE_MS);
     }
+    journal->errors += !good;
     if (!good)
         memcpy(journal->why, link->why, sizeof link->why);
     _exit(0);
@@ -171,6 +172,8 @@ static bool judge(struct drill_link *link, struct journal *journal)
     bool *missing = mem_copy(journal->acknowledged, NUMBERS);
     unsigned count = 0;
 
+    const unsigned errors = journal->errors;
+
     end_pause(journal);
     journal->until_ms = 0;
     for (size_t i = 0; i < NUMBERS; i++)
@@ -188,7 +191,7 @@ static bool judge(struct drill_link *link, struct journal *journal)
         }
     }
     if (good)
-        printf(" %u", count);
+        printf(" %u %u", count, errors);
     buf_free(&link->numbers);
     free(missing);
     return good;

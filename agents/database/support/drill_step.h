@@ -8,7 +8,7 @@
  *      drill-create   primary    replaces the scratch data
  *      drill-start    standby    starts the client, which writes numbers to HOST for at most SECONDS
  *      drill-crash    primary    kills the server
- *      drill-judge    standby    stops the client; prints ACKNOWLEDGED GAP_MS, and LOST if it can read
+ *      drill-judge    standby    stops the client; prints ACKNOWLEDGED GAP_MS, and LOST ERRORS if it can read
  *      drill-stop     any        stops the client, if there is one
  *      drill-remove   primary    removes the scratch data
  *
@@ -26,6 +26,7 @@
 #include "lib/buf.h"
 
 #define DRILL_NAME "hotwarm_drill"
+#define DRILL_POOLER "@pooler" /* as HOST: PgBouncer on the client's node */
 #define DRILL_TABLE DRILL_NAME ".writes"
 #define DRILL_INSERT "INSERT INTO " DRILL_TABLE " VALUES (%u)"
 

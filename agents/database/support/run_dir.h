@@ -21,6 +21,8 @@
  *   drill             drill_step     the client's journal; until the drill ends
  *   directories       disk_probe     where the server's data is; until that changes
  *   pooler            pooler         the parameters for its commands; until the next command
+ *   pooler.held       pooler         a note: until when a pause awaits its demotion; until that
+ *   pgbouncer.logins  PostgreSQL     a note: which databases the pooler can log in to; until they change
  *   leaving           leaving        standbys that are about to stop; at most a minute
  *   turns             turn           actions take turns; until a boot
  *   server.command    PostgreSQL     the server's command line, if it has changed; until the next start
@@ -74,6 +76,7 @@
  *   pooler.N.lock     a command for the Nth pooler
  *   http.lock         hotwarm-check
  *   site.lock         hotwarm-site
+ *   pgbouncer.lock    a process that has written the files of PostgreSQL's pooler
  *   role.lock         the process that runs role_command
  *
  * NOT HERE

@@ -1,0 +1,66 @@
+#include "agents/database/pgsql/check_pooler.h"
+
+#include <sys/stat.h>
+
+#include "agents/common/launch.h"
+#include "agents/common/paths.h"
+#include "agents/database/pgsql/param.h"
+#include "agents/database/pgsql/pgbouncer.h"
+
+enum { MOST = 32 };
+
+struct question {
+    char host[NODES_NAME_BYTES];
+    struct launch launch;
+    bool started;
+};
+
+static void ask(const struct pgsql_session *session, const char *verb,
+                const char *dir, struct question *question)
+{
+    const char *const argv[] = {paths_libexec("hotwarm-pgbouncer"), verb, dir,
+                                question->host, NULL};
+
+    question->started =
+        launch_start_as(&question->launch, (char *const *)(uintptr_t)argv,
+                        session->paths.dir.uid, -1) == 0;
+}
+
+/* The directory changes when the pooler starts or stops, or gets new files. No answer in time is no
+ * defect, because a paused pooler gives none. */
+void pgsql_check_pooler(const struct pgsql_session *session,
+                        struct inspection *inspection)
+{
+    const bool promoted = inspection_is_promoted(inspection);
+    const char *rest = promoted ? ocf_text(session->ocf, DATABASE_POOLERS) : "";
+    struct question questions[MOST];
+    struct stat files = {0};
+    char dir[PATH_MAX];
+    size_t count = 1;
+
+    if (!pgsql_param_has_pooler(session->ocf))
+        return;
+    stat(pgsql_pgbouncer_dir(session->ocf, dir), &files);
+    inspection_watch(inspection, PRECONDITION_PGSQL_POOLER,
+                     (uint64_t)(files.st_mtim.tv_sec ^ files.st_mtim.tv_nsec));
+    if (!inspection_is_due(inspection, PRECONDITION_PGSQL_POOLER))
+        return;
+    snprintf(questions->host, sizeof questions->host, "%s",
+             database_address(session->database, session->database->self));
+    ask(session, promoted ? "try" : "ping", dir, questions);
+    while (count < MOST &&
+           node_list_next(&rest, questions[count].host, NODES_NAME_BYTES)) {
+        if (*questions[count].host != '@')
+            ask(session, "ping", dir, &questions[count++]);
+    }
+    const uint64_t until_ms = ocf_now_ms() + INSPECTION_WAIT_MS;
+
+    inspection_checked(inspection, PRECONDITION_PGSQL_POOLER);
+    for (struct question *one = questions; one < questions + count; one++) {
+        if (one->started && launch_finish(&one->launch, until_ms) &&
+            one->launch.status != 0)
+            inspection_fail(inspection, PRECONDITION_PGSQL_POOLER,
+                            "the pooler on %s does not work: %s", one->host,
+                            one->launch.line);
+    }
+}
