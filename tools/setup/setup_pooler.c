@@ -203,15 +203,18 @@ void setup_pooler_describe(json_t *result)
 
 static void print_drivers(const char *version)
 {
-    text_paragraph(TEXT_DOUBTFUL, "Warning: ",
-                   "PHP's PDO can lose commits through PgBouncer without an "
-                   "error, unless it has PDO::PGSQL_ATTR_DISABLE_PREPARES. "
-                   "Go's lib/pq needs binary_parameters=yes.");
+    text_paragraph(
+        TEXT_DOUBTFUL, "Warning: ",
+        "Some drivers can lose commits through PgBouncer without an "
+        "error. PHP's PDO needs PDO::PGSQL_ATTR_DISABLE_PREPARES, and "
+        "Perl's DBD::Pg needs pg_server_prepare => 0. "
+        "Go's lib/pq needs binary_parameters=yes.");
     if (*version != '\0' && atoi(version + strlen("1.")) < PREPARES)
         text_paragraph(TEXT_DOUBTFUL, "Warning: ",
                        "PgBouncer %s gives errors to drivers that prepare "
                        "statements. Set prepareThreshold=0 for JDBC, and "
-                       "prepare_threshold=None for psycopg 3. From 1.%d on, "
+                       "prepare_threshold=None for psycopg 3. Without that, "
+                       "JDBC's autosave loses commits. From 1.%d on, "
                        "as in Debian 13, these need no setting.",
                        version, PREPARES);
 }

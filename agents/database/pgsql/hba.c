@@ -12,6 +12,7 @@
 #include "agents/common/paths.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/script.h"
+#include "agents/vip/ip.h"
 
 enum {
     LINE_BYTES = 512,
@@ -22,6 +23,16 @@ enum {
 
 static const char hba_file[] = "hotwarm.hba";
 
+/* A word of `poolers` can be any text, such as HOST:PORT. In the rules, that would keep the server from starting. */
+static bool is_host(const char *word)
+{
+    struct ip ip;
+
+    return ip_parse(word, &ip) ||
+           (*word != '-' && names_is_name(word, "-_.", NODES_NAME_BYTES) &&
+            word[strspn(word, "0123456789.")] != '\0');
+}
+
 /* On the primary's node, the pooler may connect from the database's address. */
 static void add_poolers(const struct ocf *ocf, char *words, size_t size)
 {
@@ -31,7 +42,7 @@ static void add_poolers(const struct ocf *ocf, char *words, size_t size)
     char host[NODES_NAME_BYTES];
 
     while (len < size && node_list_next(&rest, host, sizeof host)) {
-        if (*host != '-' && names_is_name(host, "-_.:", sizeof host))
+        if (is_host(host))
             len += (size_t)snprintf(words + len, size - len, " %s", host);
     }
 }

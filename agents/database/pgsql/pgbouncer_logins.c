@@ -64,7 +64,9 @@ static bool run_in(const struct pgsql_session *session, const char *database,
                    const char *sql)
 {
     char why[PGSQL_CONN_WHY_BYTES];
-    struct pgsql_conn *conn = pgsql_session_connect(session, database, why);
+    struct pgsql_conn *conn = pgsql_session_connect_until(
+        session, database,
+        budget_within_ms(session->database, BUDGET_WAIT, WORK_MS), why);
     const bool good =
         (conn != NULL && pgsql_conn_query(conn, "%s", sql)) ||
         fail(session, database, conn != NULL ? pgsql_conn_error(conn) : why);

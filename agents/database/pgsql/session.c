@@ -104,14 +104,21 @@ static struct pgsql_conn *connect_until(const struct pgsql_session *session,
     return conn;
 }
 
+struct pgsql_conn *pgsql_session_connect_until(
+    const struct pgsql_session *session, const char *database,
+    uint64_t until_ms, char why[PGSQL_CONN_WHY_BYTES])
+{
+    bool refused;
+
+    return connect_until(session, database, until_ms, &refused, why);
+}
+
 struct pgsql_conn *pgsql_session_connect(const struct pgsql_session *session,
                                          const char *database,
                                          char why[PGSQL_CONN_WHY_BYTES])
 {
-    bool refused;
-
-    return connect_until(session, database, session->database->deadline_ms,
-                         &refused, why);
+    return pgsql_session_connect_until(session, database,
+                                       session->database->deadline_ms, why);
 }
 
 struct pgsql_conn *pgsql_session_peek(struct pgsql_session *session,

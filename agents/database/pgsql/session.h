@@ -81,6 +81,11 @@ struct pgsql_conn *pgsql_session_connect(const struct pgsql_session *session,
                                          const char *database,
                                          char why[PGSQL_CONN_WHY_BYTES]);
 
+/* The same with an earlier deadline, also for its statements. A login waits while its database is locked. */
+struct pgsql_conn *pgsql_session_connect_until(
+    const struct pgsql_session *session, const char *database,
+    uint64_t until_ms, char why[PGSQL_CONN_WHY_BYTES]);
+
 /* The same for an action that must change nothing. It sets no reason, and gives up at
  * `until_ms`. *refused: the server has refused, or the agent has no means to reach it. */
 struct pgsql_conn *pgsql_session_peek(struct pgsql_session *session,
