@@ -71,6 +71,7 @@ static int doctor(json_t *cluster, const struct call *call)
                &(struct visit){result, call, has_systemd});
     doctor_corosync(result, cluster, command_number(call, OPTION_FAILOVER));
     doctor_node_files(result, call);
+    doctor_pooler_files(result, cluster, "/etc/pgbouncer/pgbouncer.ini");
     tree_copy(result, cluster, "notes");
     bool good = tree_size(result, "findings") ==
                 findings_count(result, SEVERITY_ADVICE);
@@ -92,7 +93,7 @@ const struct command command_doctor = {
         "and constraints of hotwarm's resources, and each replica's state, "
         "clock, flush time and version. It checks a database's ports between "
         "each two nodes. The path to a second site, "
-        "file modes, free space, and what starts and is "
+        "file modes, PgBouncer's settings, free space, and what starts and is "
         "mounted at boot are checked only on this "
         "node, so run it once on each. It changes nothing.\n\n"
         "An error means that writes may be lost, or that something does not "

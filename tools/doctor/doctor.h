@@ -68,6 +68,11 @@ void doctor_mounts(json_t *result, const char *resource, const char *directory);
 /* A service's env_file on this node. */
 void doctor_env_file(json_t *result, const json_t *resource);
 
+/* Whether a PgBouncer on this node can lose commits: one that a service runs, or else, if a database pauses
+ * poolers, the one of `usual_file`. What cannot be checked becomes a note of `cluster`. */
+void doctor_pooler_files(json_t *result, json_t *cluster,
+                         const char *usual_file);
+
 /* Modes and free space on this node: of a group's files; of those that all groups share. */
 void doctor_group_files(json_t *result, const struct group *group,
                         const struct call *call);

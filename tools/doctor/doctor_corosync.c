@@ -3,12 +3,15 @@
 #include "tools/doctor/doctor.h"
 #include "tools/facts/corosync.h"
 #include "tools/facts/fast.h"
+#include "tools/facts/fencing.h"
 
 enum {
     AFTER_MS =
         500, /* what Pacemaker and hotwarm need once the node is declared dead */
     SAFE_TOKEN_MS = 1000, /* as in docs/start/install.md */
-    SHORTEST_MS = 1100    /* to detection: a token of 500 ms */
+    /* There too. After a freeze of 10 s, the links need up to another token to be up again. */
+    LONG_TOKEN_MS = 15000,
+    SHORTEST_MS = 1100 /* to detection: a token of 500 ms */
 };
 
 enum { LINKS = 8, PONG_COUNT = 2 }; /* Corosync's limit, and its default */
@@ -54,6 +57,14 @@ static bool check_link_timers(json_t *result, const json_t *corosync)
     return true;
 }
 
+/* A watchdog's timeouts would have to grow first. */
+static bool suits_long_token(const json_t *cluster)
+{
+    return fast_covers_cluster(cluster) &&
+           tree_size(cluster, "other_resources") == 0 &&
+           !fencing_has_sbd(cluster) && !fencing_by_watchdog(cluster);
+}
+
 static void check_token(json_t *result, const json_t *cluster,
                         const json_t *corosync, uint64_t wanted_ms)
 {
@@ -64,6 +75,10 @@ static void check_token(json_t *result, const json_t *cluster,
 
     if (token_ms > SAFE_TOKEN_MS)
         token_ms = SAFE_TOKEN_MS;
+    /* The token is set before the first database. */
+    if (tree_size(cluster, "resources") == 0 &&
+        corosync_token_ms(corosync) == LONG_TOKEN_MS)
+        return;
     if (detection_ms + AFTER_MS > wanted_ms && !fast_covers_cluster(cluster))
         findings_add(
             result, DOCTOR_TOKEN_LONG, NULL, RULES_NUMBER(detection_ms),
@@ -74,8 +89,15 @@ static void check_token(json_t *result, const json_t *cluster,
             RULES_NUMBER(token_ms), consensus);
     else if (detection_ms < SHORTEST_MS && token_ms == SAFE_TOKEN_MS)
         findings_add(result, DOCTOR_TOKEN_SHORT, NULL,
-                     RULES_NUMBER(detection_ms), RULES_NUMBER(SAFE_TOKEN_MS),
+                     RULES_NUMBER(detection_ms),
+                     RULES_NUMBER(suits_long_token(cluster) ? LONG_TOKEN_MS
+                                                            : SAFE_TOKEN_MS),
                      consensus);
+    else if (suits_long_token(cluster) &&
+             detection_ms < LONG_TOKEN_MS * 22 / 10)
+        findings_add(result, DOCTOR_TOKEN_PAUSE, NULL,
+                     RULES_NUMBER(corosync_token_ms(corosync)),
+                     RULES_NUMBER(LONG_TOKEN_MS), consensus);
 }
 
 static void check_quorum(json_t *result, const json_t *cluster,

@@ -1,9 +1,11 @@
 #include <stdlib.h>
+#include <string.h>
 #include <strings.h>
 
 #include "tools/doctor/doctor.h"
 #include "tools/facts/diagnose.h"
 #include "tools/facts/fencing.h"
+#include "tools/facts/run.h"
 
 static void check_fencing(json_t *result, const json_t *cluster)
 {
@@ -51,9 +53,29 @@ static void check_properties(json_t *result, const json_t *cluster)
     }
 }
 
+/* Whether Pacemaker's last run has ended for that reason. */
+static bool has_heard_own_fencing(void)
+{
+    static const char HEARD[] = "We were allegedly just fenced";
+    char *log;
+
+    run_tool((const char *[]){"tail", "-c", "500000",
+                              "/var/log/pacemaker/pacemaker.log", NULL},
+             RUN_ASK_MS, &log);
+    const char *last_run = log;
+    for (const char *at = log; (at = strstr(at, "Starting Pacemaker")) != NULL;)
+        last_run = at++;
+    bool heard = strstr(last_run, HEARD) != NULL;
+    free(log);
+    return heard;
+}
+
 static void check_nodes(json_t *result, const json_t *cluster)
 {
-    if (!tree_get_flag(cluster, "live"))
+    if (!tree_get_flag(cluster, "runs") && has_heard_own_fencing())
+        findings_add(result, DOCTOR_OWN_FENCING,
+                     tree_get_text(cluster, "local"));
+    else if (!tree_get_flag(cluster, "live"))
         findings_add(result, DOCTOR_CLUSTER_DOWN,
                      tree_get_text(cluster, "local"));
     else if (!tree_get_flag(cluster, "quorate"))
@@ -69,6 +91,8 @@ static void check_nodes(json_t *result, const json_t *cluster)
                                        : SEVERITY_WARNING,
                                    name, diagnosis);
         json_decref(diagnosis);
+        if (tree_get_flag(node, "pending"))
+            findings_add(result, DOCTOR_NODE_PENDING, name);
         if (tree_is(node, "state", "maintenance"))
             findings_add(result, DOCTOR_NODE_MAINTENANCE, name, name);
     }

@@ -111,12 +111,17 @@ static uint64_t corosync_token_extra_ms(const json_t *settings)
                                                       COEFFICIENT_MS);
 }
 
-uint64_t corosync_detection_ms(const json_t *settings)
+uint64_t corosync_token_ms(const json_t *settings)
 {
     uint64_t token = corosync_number(settings, "totem.token", TOKEN_MS) +
                      corosync_token_extra_ms(settings);
 
-    token = corosync_number(settings, "runtime.config.totem.token", token);
+    return corosync_number(settings, "runtime.config.totem.token", token);
+}
+
+uint64_t corosync_detection_ms(const json_t *settings)
+{
+    uint64_t token = corosync_token_ms(settings);
     uint64_t consensus =
         corosync_number(settings, "totem.consensus", token * 12 / 10);
     return token + corosync_number(settings, "runtime.config.totem.consensus",

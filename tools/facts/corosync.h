@@ -31,6 +31,9 @@ bool corosync_breaks_ties(const json_t *settings);
  * reason. */
 bool corosync_read_device(const json_t *settings, json_t *nodes);
 
+/* The token's timeout, with what the number of nodes adds. */
+uint64_t corosync_token_ms(const json_t *settings);
+
 /* How long it takes to declare a node dead: the token, and then the consensus. */
 uint64_t corosync_detection_ms(const json_t *settings);
 

@@ -296,6 +296,96 @@ static void an_env_file_with_two_readings_is_found(void **state)
     json_decref(cluster);
 }
 
+#define POOLS "[pgbouncer]\npool_mode = transaction\n"
+#define RESETS "server_reset_query_always = 1\n"
+#define PAUSING(HOSTS)                                                         \
+    CLONE("x", "pgsql",                                                        \
+          PAIR("pooler_pause_command", "true") PAIR("poolers", HOSTS), "")
+#define POOLER                                                                 \
+    PLAIN("p", "service",                                                      \
+          PAIR("binfile", "/usr/sbin/pgbouncer") PAIR("workdir", ".") PAIR(    \
+              "cmdline_options", "-q -u postgres &quot;it&apos;s.ini&quot;"))
+
+static void write_file(const char *path, const char *text)
+{
+    FILE *file = fopen(path, "w");
+
+    assert_non_null(file);
+    fputs(text, file);
+    fclose(file);
+}
+
+/* Runs a finding's command, except for the signal, and returns whether there was one. */
+static bool mends_pooler(const char *resources, size_t notes)
+{
+    json_t *cluster = cluster_of(resources, ""), *result = json_object();
+
+    tree_list(cluster, "notes");
+    doctor_pooler_files(result, cluster, "/proc/self/cwd/it's.ini");
+    assert_int_equal(tree_size(cluster, "notes"), notes);
+    const json_t *finding = tree_item(result, "findings", 0);
+    bool any = finding != NULL;
+    if (any) {
+        char *command = strdup(tree_get_text(finding, "command"));
+        assert_true(tree_is(finding, "rule", "pooler-unsafe"));
+        *strstr(command, " && pkill") = '\0';
+        assert_int_equal(system(command), 0); // NOLINT(cert-env33-c)
+        free(command);
+    }
+    json_decref(result);
+    json_decref(cluster);
+    return any;
+}
+
+static void a_pooler_that_can_lose_commits_is_found_and_mended(void **state)
+{
+    static const struct {
+        bool unsafe;
+        const char *text, *included;
+    } files[] = {
+        {true, "[databases]\napp = host=10.77.0.20\n" POOLS, ""},
+        {true, "[pgbouncer]\r\n pool_mode=Statement \r\n", ""},
+        {true, POOLS ";" RESETS, ""},
+        {true, POOLS RESETS "server_reset_query_always = 0\n", ""},
+        {true, POOLS RESETS "server_reset_query =\n", ""},
+        {true, POOLS RESETS POOLS, ""},
+        {true, "[databases]\na = host=h pool_mode=transaction\n[pgbouncer]\n",
+         ""},
+        {true, "[pgbouncer]\n[users]\nu = pool_mode = 'statement'\n", ""},
+        {true, "[pgbouncer]\n%include more.ini\n", "pool_mode = transaction"},
+        {true, POOLS RESETS "%include more.ini\n",
+         "server_reset_query_always=0\n"},
+        {false, POOLS RESETS, ""},
+        {false, POOLS "server_reset_query_always=0x1\r\n", ""},
+        {false, POOLS "%include more.ini\r\n", RESETS},
+        {false, POOLS "pool_mode = session\n", ""},
+        {false, "[pgbouncer]\n; pool_mode = transaction\n", ""},
+        {false, "[databases]\n#a = pool_mode=transaction\n[pgbouncer]\n", ""},
+    };
+    char dir[] = "/tmp/test_doctor.XXXXXX", *before = getcwd(NULL, 0);
+
+    (void)state;
+    assert_int_equal(chdir(mkdtemp(dir)), 0);
+    assert_false(mends_pooler(POOLER, 0));
+    for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
+        write_file("it's.ini", files[i].text);
+        write_file("more.ini", files[i].included);
+        assert_int_equal(mends_pooler(POOLER, 0), files[i].unsafe);
+        assert_false(mends_pooler(POOLER, 0));
+    }
+    write_file("it's.ini", POOLS);
+    assert_false(mends_pooler(CLONE("x", "pgsql", "", ""), 0));
+    assert_true(mends_pooler(PAUSING("a b,c"), 0));
+    assert_false(mends_pooler(PAUSING("a web1 web2"), 1));
+    write_file("it's.ini", POOLS "%include it's.ini\n");
+    assert_false(mends_pooler(POOLER, 1));
+    write_file("it's.ini", POOLS "%include missing.ini\n");
+    assert_false(mends_pooler(POOLER, 1));
+    assert_int_equal(unlink("it's.ini") | unlink("more.ini"), 0);
+    assert_int_equal(chdir(before) | rmdir(dir), 0);
+    free(before);
+}
+
 static void lack_of_memory_is_explained(const char *failure)
 {
     struct group group = {.cluster = cluster_of(WARM, ""),
@@ -359,6 +449,45 @@ static void a_database_needs_a_voter_on_each_node(void **state)
     "<rsc_colocation id='with' rsc='" ID                                       \
     "' with-rsc='x-clone' with-rsc-role='Promoted' "                           \
     "score='INFINITY'/><rsc_order id='after' first='x-clone' then='" ID "'/>"
+
+static void token_gives(json_t *cluster, const char *token, const char *wanted)
+{
+    json_t *corosync = tree_object(cluster, "corosync"),
+           *result = json_object();
+
+    tree_string(corosync, "totem.token", token);
+    tree_string(corosync, "totem.secauth", "on");
+    doctor_corosync(result, cluster, 5000);
+    found(result, wanted);
+    json_decref(cluster);
+}
+
+#define SET_TOKEN(RULE, MS)                                                    \
+    RULE ": pcs cluster config update totem token=" MS                         \
+         " token_coefficient=0 && corosync-cfgtool -R;"
+
+static void a_long_token_is_advised_where_nothing_waits_for_it(void **state)
+{
+    json_t *watched = cluster_of(DATABASE(FAST), "");
+
+    (void)state;
+    token_gives(cluster_of(DATABASE(FAST), ""), "14999",
+                SET_TOKEN("token-pause", "15000"));
+    token_gives(cluster_of(DATABASE(FAST), ""), "200",
+                SET_TOKEN("token-short", "15000"));
+    token_gives(cluster_of(DATABASE(FAST), ""), "15000", "");
+    token_gives(cluster_of("", ""), "15000", "");
+    token_gives(cluster_of(DATABASE(""), ""), "15000",
+                SET_TOKEN("token-long", "1000"));
+    token_gives(cluster_of(DATABASE(""), ""), "1000", "");
+    token_gives(cluster_of(DATABASE(FAST) "<primitive id='f' class='ocf' "
+                                          "provider='heartbeat'/>",
+                           ""),
+                "1000", "");
+    tree_string(json_object_get(watched, "properties"), "have-watchdog",
+                "true");
+    token_gives(watched, "1000", "");
+}
 
 static void what_defeats_a_fast_failover_is_found(void **state)
 {
@@ -509,6 +638,8 @@ int main(void)
         cmocka_unit_test(wrong_followers_are_found),
         cmocka_unit_test(sbd_and_quorum_devices_are_understood),
         cmocka_unit_test(what_a_replica_reports_is_judged),
+        cmocka_unit_test(a_pooler_that_can_lose_commits_is_found_and_mended),
+        cmocka_unit_test(a_long_token_is_advised_where_nothing_waits_for_it),
         cmocka_unit_test(an_env_file_with_two_readings_is_found),
         cmocka_unit_test(a_death_for_lack_of_memory_is_explained),
     };
