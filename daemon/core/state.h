@@ -74,7 +74,8 @@ struct view {
     uint64_t heard_ns;    /* when the leader was last heard … */
     bool by_lane;         /* … by one */
     struct uuid silent;   /* who was given up after silence_ns … */
-    uint64_t silent_run;  /* … in that run; 0: nobody */
+    uint64_t silent_run;  /* … in that run; 0: nobody … */
+    uint64_t silent_ns;   /* … and was last heard then */
     unsigned alarms;      /* such that were false, lately … */
     uint64_t alarm_ns;    /* … the last one then */
     uint64_t members_ns;  /* when CPG's membership last changed */

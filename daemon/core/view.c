@@ -15,6 +15,7 @@
 
 enum {
     VIEW_DOUBLINGS = 3, /* of leader_timeout, for an election at most */
+    VIEW_SILENCES = 4,  /* of silence_ns, after false alarms at most */
     VIEW_VOTE_MS = 200  /* for a vote to arrive, besides the time of its disk */
 };
 
@@ -441,14 +442,24 @@ static unsigned view_alarms(const struct core *core)
     return past < core->view.alarms ? core->view.alarms - (unsigned)past : 0;
 }
 
+/* How long false alarms can make the wait for a leader that has a lane. */
+static uint64_t view_most_patience_ns(const struct core *core)
+{
+    uint64_t most = VIEW_SILENCES * core->options.silence_ns;
+
+    return most < core->options.leader_timeout_ns
+               ? most
+               : core->options.leader_timeout_ns;
+}
+
 /* How long the leader may say nothing. */
 static uint64_t view_patience_ns(const struct core *core)
 {
-    uint64_t most = core->options.leader_timeout_ns;
+    uint64_t most = view_most_patience_ns(core);
     uint64_t patience = core->options.silence_ns;
 
     if (patience == 0 || !core->view.by_lane)
-        return most;
+        return core->options.leader_timeout_ns;
     for (unsigned i = view_alarms(core); i > 0 && patience < most; i--)
         patience *= 2;
     return patience < most ? patience : most;
@@ -468,9 +479,11 @@ void view_on_heard(struct core *core, const struct message *message)
         !uuid_equal(&message->sender, &view->silent) ||
         (message->type != WIRE_APPEND && message->type != WIRE_HELLO))
         return;
+    view->silent_run = 0;
+    if (core->now_ns - view->silent_ns > view_most_patience_ns(core))
+        return;
     view->alarms = view_alarms(core) + 1;
     view->alarm_ns = core->now_ns;
-    view->silent_run = 0;
 }
 
 /* If the timer is late, this replica has paused, which says nothing about the leader. */
@@ -483,6 +496,7 @@ static void view_give_up(struct core *core)
         silent_ns < view_patience_ns(core) + core->options.silence_ns) {
         view->silent = view->leader;
         view->silent_run = view->leader_run;
+        view->silent_ns = view->heard_ns;
     }
     view_wait(core, "the leader does not answer");
 }

@@ -33,8 +33,9 @@
  *   Through CPG a leader is silent only after leader_timeout: before, the ring may be
  *   busy with itself. Where its last message took a lane, silence_ns is enough: if that
  *   lane is cut, the next ones come through CPG. A leader that was given up so and
- *   is heard again was only slow: each such false alarm doubles that time, up to
- *   leader_timeout, and counts for VIEW_EASE_S. A follower's own pause does not count.
+ *   is heard again was only slow: each such false alarm doubles that time, at most twice
+ *   and up to leader_timeout, and counts for VIEW_EASE_S. A longer pause does not count, nor
+ *   does a follower's own: leader_timeout is Corosync's token, which clients must not wait for.
  *
  * INVARIANTS
  *   In one epoch, at most one candidate that may still lead it has this replica's vote:

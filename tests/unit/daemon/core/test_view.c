@@ -461,6 +461,21 @@ static void only_the_leaders_pause_lengthens_the_wait_for_it(void **state)
     assert_int_equal(role_after_silent_lane(core, 310), CORE_ROLE_FOLLOWER);
 }
 
+static void the_wait_for_a_leader_does_not_grow_with_the_token(void **state)
+{
+    struct core *core = *state;
+
+    core->options.silence_ns = 300 * STATE_MS;
+    core->options.leader_timeout_ns = 15000 * STATE_MS;
+    assert_int_equal(role_after_silent_lane(core, 310), CORE_ROLE_WAITING);
+    follow.now_ms += 5000; /* no wait would have been long enough for this */
+    assert_int_equal(role_after_silent_lane(core, 310), CORE_ROLE_WAITING);
+    assert_int_equal(role_after_silent_lane(core, 610), CORE_ROLE_WAITING);
+    assert_int_equal(role_after_silent_lane(core, 1190), CORE_ROLE_FOLLOWER);
+    for (int i = 0; i < 3; i++)
+        assert_int_equal(role_after_silent_lane(core, 1200), CORE_ROLE_WAITING);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -473,6 +488,7 @@ int main(void)
         FOLLOW_TEST(a_leader_whose_process_left_is_not_waited_for),
         FOLLOW_TEST(a_silent_leader_is_waited_for_leader_timeout),
         FOLLOW_TEST(only_the_leaders_pause_lengthens_the_wait_for_it),
+        FOLLOW_TEST(the_wait_for_a_leader_does_not_grow_with_the_token),
         FOLLOW_TEST(a_leader_leads_above_what_others_have_promised),
         FOLLOW_TEST(an_epoch_that_no_group_reaches_is_ignored),
         cmocka_unit_test(the_deadline_grows_with_the_flush_and_the_attempts),
