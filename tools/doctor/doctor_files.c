@@ -144,7 +144,8 @@ static void take_pooler_setting(struct pooler *pooler, const char *key,
         /* PgBouncer takes only numbers. */
         pooler->always = strtol(value, NULL, 0) != 0;
     } else if (strcmp(key, "server_reset_query") == 0) {
-        pooler->discards = strcasestr(value, "DISCARD ALL") != NULL;
+        pooler->discards = strcasecmp(value, "DISCARD ALL") == 0 ||
+                           strcasecmp(value, "DISCARD ALL;") == 0;
     }
 }
 
@@ -218,15 +219,17 @@ static void check_pooler_file(json_t *result, json_t *cluster, const char *dir,
     buf_free(&pooler.files);
 }
 
-/* Returns false if the resource is no PgBouncer. */
+/* Returns false if the resource is no PgBouncer. That of hotwarm setup has its directory as the last word. */
 static bool check_pooler_service(json_t *result, json_t *cluster,
                                  const json_t *resource)
 {
     const char *program = strrchr(cluster_parameter(resource, "binfile"), '/');
+    const bool ours =
+        program != NULL && strcmp(program, "/hotwarm-pgbouncer") == 0;
+    const char *last = "";
     wordexp_t words;
 
-    if (!tree_is(resource, "agent", "service") || program == NULL ||
-        strcmp(program, "/pgbouncer") != 0 ||
+    if (program == NULL || (!ours && strcmp(program, "/pgbouncer") != 0) ||
         wordexp(cluster_parameter(resource, "cmdline_options"), &words,
                 WRDE_NOCMD) != 0)
         return false;
@@ -236,9 +239,13 @@ static bool check_pooler_service(json_t *result, json_t *cluster,
         if (strcmp(word, "-u") == 0 || strcmp(word, "--user") == 0)
             i++;
         else if (word[0] != '-')
-            check_pooler_file(result, cluster,
-                              cluster_parameter(resource, "workdir"), word);
+            last = word;
     }
+    if (ours)
+        check_pooler_file(result, cluster, last, "pgbouncer.ini");
+    else
+        check_pooler_file(result, cluster,
+                          cluster_parameter(resource, "workdir"), last);
     wordfree(&words);
     return true;
 }

@@ -306,6 +306,11 @@ static void an_env_file_with_two_readings_is_found(void **state)
           PAIR("binfile", "/usr/sbin/pgbouncer") PAIR("workdir", ".") PAIR(    \
               "cmdline_options", "-q -u postgres &quot;it&apos;s.ini&quot;"))
 
+#define OWN_POOLER                                                             \
+    PLAIN("p", "service",                                                      \
+          PAIR("binfile", "/x/hotwarm-pgbouncer")                              \
+              PAIR("cmdline_options", "run ."))
+
 static void write_file(const char *path, const char *text)
 {
     FILE *file = fopen(path, "w");
@@ -375,6 +380,11 @@ static void a_pooler_that_can_lose_commits_is_found_and_mended(void **state)
     }
     write_file("it's.ini", POOLS);
     assert_false(mends_pooler(CLONE("x", "pgsql", "", ""), 0));
+    assert_false(mends_pooler(PAUSING("a") OWN_POOLER, 0));
+    assert_int_equal(rename("it's.ini", "pgbouncer.ini"), 0);
+    assert_true(mends_pooler(OWN_POOLER, 0));
+    assert_int_equal(unlink("pgbouncer.ini"), 0);
+    write_file("it's.ini", POOLS);
     assert_true(mends_pooler(PAUSING("a b,c"), 0));
     assert_false(mends_pooler(PAUSING("a web1 web2"), 1));
     write_file("it's.ini", POOLS "%include it's.ini\n");
