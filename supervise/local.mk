@@ -29,7 +29,7 @@ supervise_libs = libsupervise.a libocf.a $(places_libs) $(tcp_libs) $(ground_lib
 	$(pure_libs) $(XML_LIBS) libusage.a
 
 pkglibexec_PROGRAMS += hotwarm-fencewatch hotwarm-program hotwarm-supervise
-dist_pkglibexec_SCRIPTS = supervise/hotwarm-await-quorum
+dist_pkglibexec_SCRIPTS = supervise/hotwarm-await
 hotwarm_supervise_SOURCES = supervise/main.c
 hotwarm_supervise_LDADD = $(supervise_libs)
 

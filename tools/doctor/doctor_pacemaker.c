@@ -91,8 +91,6 @@ static void check_nodes(json_t *result, const json_t *cluster)
                                        : SEVERITY_WARNING,
                                    name, diagnosis);
         json_decref(diagnosis);
-        if (tree_get_flag(node, "pending"))
-            findings_add(result, DOCTOR_NODE_PENDING, name);
         if (tree_is(node, "state", "maintenance"))
             findings_add(result, DOCTOR_NODE_MAINTENANCE, name, name);
     }
