@@ -10,7 +10,8 @@ hotwarm:
     # Former hosts, which are to leave the cluster.
     removed_nodes: []
     cluster_name: main
-    corosync_token_ms: 1000
+    # With --fast, this lets a node survive a freeze of 10 s. Without it, use 1000.
+    corosync_token_ms: 15000
     # On the machine that runs Ansible: what packaging/deb has built.
     package_directory: /tmp/packages
     # Further parameters of fence_ipmilan.
