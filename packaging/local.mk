@@ -14,6 +14,9 @@ catalogdir = $(prefix)/lib/systemd/catalog
 dist_pacemakerunit_DATA = packaging/system/pacemaker.service.d/hotwarm.conf
 pacemakerunitdir = $(prefix)/lib/systemd/system/pacemaker.service.d
 
+dist_corosyncunit_DATA = packaging/system/corosync.service.d/hotwarm.conf
+corosyncunitdir = $(prefix)/lib/systemd/system/corosync.service.d
+
 dist_firewalld_DATA = \
 	packaging/system/firewalld/hotwarm.xml \
 	packaging/system/firewalld/hotwarm-http.xml \

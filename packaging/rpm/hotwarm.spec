@@ -196,6 +196,7 @@ exit 0
 %dir %{_prefix}/lib/firewalld
 %{_prefix}/lib/firewalld/services
 %{_prefix}/lib/systemd/catalog/hotwarm.catalog
+%{_prefix}/lib/systemd/system/corosync.service.d
 %{_prefix}/lib/systemd/system/pacemaker.service.d
 %{_prefix}/lib/sysusers.d/hotwarm.conf
 %{_datadir}/bash-completion/completions/hotwarm

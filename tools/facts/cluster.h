@@ -24,6 +24,7 @@
  *         degraded[]       as failures: a database's degraded results, which Pacemaker
  *                          lists also after their cause has gone
  *      locations[], colocations[], orders[], set_members[],
+ *      other_resources[] (neither hotwarm's nor fence devices),
  *      bans[], alerts[], fence_devices[], fence_places[]        as in the XML
  *      notes[]             for people: what could not be queried
  *

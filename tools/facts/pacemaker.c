@@ -146,6 +146,9 @@ static void take_configuration(json_t *cluster, xmlNode *root)
     each(root, "nodes/node[not(@type='remote')]", take_known_node, cluster);
     each(root, "resources//primitive[@provider='hotwarm']", take_resource,
          tree_list(cluster, "resources"));
+    each(root,
+         "resources//primitive[not(@provider='hotwarm' or @class='stonith')]",
+         take_whole, tree_list(cluster, "other_resources"));
     each(root, "resources//primitive[@class='stonith']", take_whole,
          tree_list(cluster, "fence_devices"));
     each(root,

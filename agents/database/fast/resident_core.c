@@ -357,14 +357,19 @@ static void lose_backing(const struct turn *turn)
     want_step(turn);
 }
 
-/* The kernel has closed the filter already. The step counts the false alarm. */
+/* The kernel has closed the filter already. The step counts the false alarm, unless this node has
+ * stood still for longer than any lease. */
 static void lapse(const struct turn *turn)
 {
+    struct resident_core *core = turn->core;
+    const uint64_t longest_ms = core->order.configured_ms * STEP_LONGEST;
+
     if (!turn->event->filter.enforced) {
         lose_backing(turn);
         return;
     }
-    turn->core->facts |= STEP_LAPSED;
+    if (turn->now_ms - core->lease.valid_until_ms <= longest_ms)
+        core->facts |= STEP_LAPSED;
     emit(turn, RESIDENT_LOG_LAPSE, 0);
     want_step(turn);
 }

@@ -37,7 +37,6 @@ enum {
     LINGER_PAUSE_MS = 8,
     BACKLOG_PAUSE_MS = 50,
     ANSWER_MS = 200,
-    DOUBLINGS = 2,
     ASSESS_NICE = 10
 };
 
@@ -184,7 +183,7 @@ static bool pause_for_others(void *context)
     return ocf_now_ms() < step->others_until_ms;
 }
 
-/* Each false alarm doubles the lease, until there has been none for an hour. To wait out a still longer
+/* Each false alarm lengthens the lease, until there has been none for an hour. To wait out a still longer
  * pause would cost clients more than a failover does. */
 static uint64_t lease_ms(struct step *step)
 {
@@ -195,8 +194,8 @@ static uint64_t lease_ms(struct step *step)
     long alarms =
         strtol(record_store_text(GROUP_ASK(store, "GET", key)), NULL, 10);
 
-    for (long i = 0; i < alarms && i < DOUBLINGS; i++)
-        ms *= 2;
+    if (alarms > 0)
+        ms *= alarms < STEP_LONGEST ? (uint64_t)alarms + 1 : STEP_LONGEST;
     return ms < LEASE_MAX_MS ? ms : LEASE_MAX_MS;
 }
 
@@ -218,7 +217,7 @@ static void count_alarm(struct step *step, uint64_t waited_ms)
 
     if ((step->facts & STEP_LAPSED) == 0)
         return;
-    if (waited_ms >> DOUBLINGS >
+    if (waited_ms / STEP_LONGEST >
         (uint64_t)ocf_number(step->action.ocf, DATABASE_LEASE)) {
         say(&counted, sizeof counted);
         return;

@@ -40,6 +40,8 @@ enum step_fact {
 #define STEP_PREPARED SIGUSR2
 enum { STEP_PREPARE_MS = 150 }; /* how long a planned move waits for that */
 
+enum { STEP_LONGEST = 3 }; /* times failover_timeout, after false alarms */
+
 struct step_order {
     enum failover_order order;
     bool wanted;   /* failover=fast */

@@ -333,6 +333,20 @@ static void a_lapse_is_passed_on_until_a_step_has_counted_it(void **state)
     assert_false(last_value() & STEP_LAPSED);
 }
 
+static void a_pause_beyond_the_longest_lease_is_no_false_alarm(void **state)
+{
+    (void)state;
+    for (uint64_t beyond_ms = 0; beyond_ms <= 1; beyond_ms++) {
+        begin_serving(FIRST);
+        tick_after(core.lease.valid_until_ms - now_ms +
+                   core.order.configured_ms * STEP_LONGEST + beyond_ms);
+        assert_string_equal(answer(BACKED), "lapse end");
+        assert_string_equal(tell(RESIDENT_ON_RENEWED), "step");
+        assert_int_equal(last_value() & STEP_LAPSED,
+                         beyond_ms == 0 ? STEP_LAPSED : 0);
+    }
+}
+
 static void a_barred_primary_keeps_its_filter_and_asks_no_more(void **state)
 {
     (void)state;
@@ -750,6 +764,7 @@ int main(void)
         cmocka_unit_test(a_lease_counts_from_the_request),
         cmocka_unit_test(a_step_from_before_a_lapse_admits_no_clients),
         cmocka_unit_test(a_lapse_is_passed_on_until_a_step_has_counted_it),
+        cmocka_unit_test(a_pause_beyond_the_longest_lease_is_no_false_alarm),
         cmocka_unit_test(a_barred_primary_keeps_its_filter_and_asks_no_more),
         cmocka_unit_test(a_filter_that_fails_is_not_opened_and_is_reported),
         cmocka_unit_test(a_probe_needs_no_filter_and_its_lease_carries_over),
