@@ -68,10 +68,10 @@ static void judge(json_t *result, const struct group *group,
 {
     const json_t *member =
         tree_find(group->tree, "members", "node", attempt->node);
-    /* A firewall can refuse too, but so does a server that is not listening there now. */
+    /* A firewall can refuse too, but so does a server that is not listening there now. One that does not
+     * replicate may be empty. */
     bool listens = port->listens != FOR_A_COPY &&
-                   (tree_get_flag(member, "sound") ||
-                    rules_match(member, MEMBER_NOT_REPLICATING)) &&
+                   tree_get_flag(member, "sound") &&
                    cluster_parameter(group->resource, port->bind)[0] == '\0';
 
     if (attempt->error == 0 || (attempt->error == ECONNREFUSED && !listens))
