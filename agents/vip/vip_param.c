@@ -212,8 +212,8 @@ const struct ocf_param vip_params[VIP_PARAMS] = {
              "Addresses of routers or firewalls that ignore announcements to "
              "everybody. With each announcement, the agent also sends them a "
              "question from the virtual address. To answer it, they must learn "
-             "which node has that address. After a move, the node's routers and "
-             "the recent clients in its network are asked anyway."},
+             "which node has that address. After a move, the node's routers "
+             "and the recent clients in its network are asked anyway."},
     [VIP_RUN_ARPING] =
         {.name = "run_arping",
          .type = OCF_TYPE_BOOLEAN,

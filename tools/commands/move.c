@@ -368,11 +368,12 @@ int move_resource(const struct call *call, const json_t *resource,
     if (!settle_constrained(call, resource, node, timeout_s, false, &code))
         return COMMAND_FAILED;
     if (code != COMMAND_GOOD && *held.late_pooler != '\0')
-        return report_failure(COMMAND_UNSAFE,
-                              "%s was not moved, because a transaction has "
-                              "outlasted the pause of the pooler %s; wait for "
-                              "it, or add --long-statements=end",
-                              name, held.late_pooler);
+        return report_failure(
+            COMMAND_UNSAFE,
+            "%s was not moved, because a transaction has "
+            "outlasted the pause of the pooler %s, or that "
+            "pooler hangs; wait, or add --long-statements=end",
+            name, held.late_pooler);
     bool arrived = code == COMMAND_GOOD;
     if (arrived)
         code = settle(resource, node, timeout_s, false, move_is_interrupted);

@@ -240,7 +240,10 @@ void setup_pooler_print(const json_t *result)
     }
     text_plain("Only a pooler beside the application outlasts the reboot of "
                "any node. Install pgbouncer on that HOST, and type:");
-    printf("    scp " POOLER_DIRECTORY "%s/application/* HOST:/etc/pgbouncer/\n"
+    /* Unlike scp, tar follows no link that the server's user has put there. */
+    printf("    tar -c -C " POOLER_DIRECTORY
+           "%s/application pgbouncer.ini pg_hba.conf "
+           "userlist.txt | ssh HOST tar -x -C /etc/pgbouncer\n"
            "    ssh HOST systemctl restart pgbouncer\n"
            "    pcs resource update %s poolers='%s HOST'\n",
            name, name, tree_get_text(result, "poolers"));

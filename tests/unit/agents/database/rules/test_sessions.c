@@ -67,11 +67,10 @@ static int dismiss(struct client *clients, size_t count)
         for (size_t i = 0; i < count; i++) {
             if (clients[i].reset_ms == NEVER &&
                 sessions_judge(sessions, clients[i].port, quiet_ms[i],
-                               !clients[i].unanswered,
-                               (uint64_t)(BEGIN_MS + ms)))
+                               !clients[i].unanswered, BEGIN_MS + (uint64_t)ms))
                 clients[i].reset_ms = ms;
         }
-    } while (sessions_end_round(sessions, (uint64_t)(BEGIN_MS + ms)));
+    } while (sessions_end_round(sessions, BEGIN_MS + (uint64_t)ms));
     free(sessions);
     return ms;
 }
