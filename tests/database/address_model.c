@@ -15,6 +15,7 @@
 enum {
     NODES = 3,
     CLIENTS = 400,
+    PORT = 5432,
     TICK_MS = 5,
     DELAY_TICKS = 3, /* of news */
     SWEEP_TICKS = 10,
@@ -64,7 +65,8 @@ static void sweep(struct roster *roster)
 
     for (unsigned i = 0; i < world.count; i++) {
         if (world.clients[i].has_socket)
-            roster_found(roster, &(struct peer){.port = (uint16_t)i});
+            roster_found(roster,
+                         &(struct peer){.port = (uint16_t)i, .own_port = PORT});
     }
     roster_sweep(roster, &sleepers);
     peers = (const void *)sleepers.data;
@@ -113,7 +115,8 @@ static void pass(unsigned ticks)
 static void use_address(void)
 {
     struct roster *roster = &world.rosters[world.holder];
-    struct peer peer = {.port = (uint16_t)chance(CLIENTS / 4)};
+    struct peer peer = {.port = (uint16_t)chance(CLIENTS / 4),
+                        .own_port = PORT};
     struct client *client = &world.clients[peer.port];
 
     if (client->has_socket) {
