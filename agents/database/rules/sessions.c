@@ -4,8 +4,8 @@
 
 #include "lib/mem.h"
 
-/* For a client that has finished to be seen idle. The kernel counts quiet time in ticks of up to 10 ms. */
-enum { LINGER_MS = SESSIONS_QUIET_MS + 10 };
+/* The kernel counts quiet time in ticks of at most this length. */
+enum { TICK_MS = 10 };
 
 struct client {
     unsigned round; /* in which the next two were noted */
@@ -21,6 +21,8 @@ struct sessions {
     uint64_t admit_ms; /* a transaction that begins by then is waited for */
     uint64_t busy_ms;  /* when such a transaction was last seen */
     bool remains;      /* in this round, a client that may yet be reset */
+    bool
+        fades; /* and one that pauses, but has not been quiet for long enough */
     struct client clients[UINT16_MAX + 1];
 };
 
@@ -87,6 +89,8 @@ bool sessions_judge(struct sessions *sessions, uint16_t port, uint64_t quiet_ms,
     if (!logs_in && client->state == SESSION_IDLE && quiet_ms >= enough_ms)
         return true;
     sessions->remains = true;
+    sessions->fades |= !logs_in && client->state == SESSION_IDLE &&
+                       quiet_ms >= SESSIONS_PAUSE_MS;
     if (logs_in)
         sessions->admit_ms = now_ms + SESSIONS_GRACE_MS;
     else if (!has_finished(sessions, client, now_ms) &&
@@ -98,10 +102,13 @@ bool sessions_judge(struct sessions *sessions, uint16_t port, uint64_t quiet_ms,
 bool sessions_end_round(struct sessions *sessions, uint64_t now_ms)
 {
     const bool remains = sessions->remains;
+    /* For a client that has finished to be seen idle. */
+    const uint64_t linger_ms =
+        TICK_MS + (sessions->fades ? SESSIONS_QUIET_MS : SESSIONS_PAUSE_MS);
 
     sessions->round++;
-    sessions->remains = false;
+    sessions->remains = sessions->fades = false;
     return remains &&
-           now_ms <= MAX(sessions->admit_ms, sessions->busy_ms) + LINGER_MS &&
+           now_ms <= MAX(sessions->admit_ms, sessions->busy_ms) + linger_ms &&
            now_ms <= sessions->began_ms + SESSIONS_SHORT_MS + SESSIONS_QUIET_MS;
 }

@@ -29,7 +29,7 @@ enum {
     /* A client that has logged in, or whose pool has tested the connection, sends its request within this time. */
     SESSIONS_QUIET_MS = 30,
     /* For this long after the beginning and after the last login, clients may begin new transactions. */
-    SESSIONS_GRACE_MS = 60,
+    SESSIONS_GRACE_MS = 40,
     /* Afterwards, even this pause is a better moment to end a connection than the middle of its next transaction. */
     SESSIONS_PAUSE_MS = 5
 };

@@ -123,7 +123,7 @@ static void a_client_that_never_pauses_finishes_one_transaction(void **state)
 
 static void a_busy_client_is_reset_in_a_pause(void **state)
 {
-    struct client client = {.work_ms = 20, .pause_ms = 20};
+    struct client client = {.first_ms = -20, .work_ms = 20, .pause_ms = 20};
 
     (void)state;
     dismiss(&client, 1);
