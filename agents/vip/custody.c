@@ -149,13 +149,13 @@ static bool read_tap(struct custody *custody, uint64_t now_ms)
 {
     struct peer peer;
 
-    /* A SYN has to be queued before its connection's end can remove it. */
-    syn_forward_read(custody->forward, now_ms);
     for (size_t i = 0; i < BATCH_MAX; i++) {
         enum tap_segment segment = tap_read(&custody->tap, &peer);
 
         if (segment == TAP_NONE)
             return true;
+        /* The other socket has had this connection's SYN by now. It has to be queued before it can be dropped. */
+        syn_forward_read(custody->forward, now_ms);
         if (segment == TAP_OPENING && can_be_woken(custody, &peer)) {
             roster_opening(custody->roster, &peer, now_ms);
             note_neighbour(custody, &peer);
