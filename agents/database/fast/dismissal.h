@@ -3,7 +3,7 @@
  * WHAT
  *   The gate (gate.h) closes, so that new connections wait for the successor. Then, for each connection:
  *
- *      it is logging in, or in a short transaction       it is waited for
+ *      it is logging in, or in a short transaction       the demotion waits for it
  *      it is between transactions, and has fallen quiet  it is reset, so that its pool opens a new one
  *      it has gone on to another transaction, or has
  *      a long one, or only receives, as a subscriber     it is left to the demotion

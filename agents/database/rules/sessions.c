@@ -11,16 +11,17 @@ struct client {
     unsigned round; /* in which the next two were noted */
     enum session_state state;
     uint64_t transaction;
-    uint64_t awaited; /* the transaction that is waited for */
-    bool finished;    /* that has ended. The next one is not waited for */
+    uint64_t awaited; /* the demotion waits for this one */
+    bool finished;    /* that has ended, and no later one counts */
 };
 
 struct sessions {
     unsigned round;
     uint64_t began_ms;
-    uint64_t admit_ms; /* a transaction that begins by then is waited for */
-    uint64_t busy_ms;  /* when such a transaction was last seen */
-    bool remains;      /* in this round, a client that may yet be reset */
+    uint64_t
+        admit_ms; /* the demotion waits for transactions that begin by then */
+    uint64_t busy_ms; /* when such a transaction was last seen */
+    bool remains;     /* in this round, a client that may yet be reset */
     bool
         fades; /* and one that pauses, but has not been quiet for long enough */
     struct client clients[UINT16_MAX + 1];

@@ -24,7 +24,7 @@
 #include <stdint.h>
 
 enum {
-    /* A transaction is waited for until it is this old. All new connections wait meanwhile. */
+    /* The demotion waits for a transaction until that is this old. All new connections wait meanwhile. */
     SESSIONS_SHORT_MS = 500,
     /* A client that has logged in, or whose pool has tested the connection, sends its request within this time. */
     SESSIONS_QUIET_MS = 30,
