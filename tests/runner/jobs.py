@@ -54,7 +54,7 @@ class Report:
     def finish(self) -> bool:
         """Repeats the beginning of each failure, since a log may be shown only in part."""
         for name, details in self.failures:
-            print(f"failed: {name}", *(line[:200] for line in details[:12]), sep="\n    ")
+            print(f"failed: {name}", *(line[:200] for line in details[:30]), sep="\n    ")
         print(f"seconds: {time.monotonic() - self.began:.0f} in all")
         print(f"{self.passed} passed, {len(self.failures)} failed")
         return self.passed > 0 and not self.failures
