@@ -141,6 +141,8 @@ void roster_opening(struct roster *roster, const struct peer *peer,
         return;
     entry->closing = false;
     add_young(roster, entry, now_ms);
+    if (!entry->shared && now_ms >= roster->quiet_ms)
+        add_news(roster, entry);
 }
 
 void roster_closing(struct roster *roster, const struct peer *peer,
@@ -193,6 +195,8 @@ uint64_t roster_settle(struct roster *roster, uint64_t now_ms,
         else if (!entry->shared)
             add_news(roster, entry);
     }
+    if (roster->urgent && now_ms != UINT64_MAX)
+        roster->quiet_ms = now_ms + ROSTER_YOUNG_MS;
     /* The younger ones go along, so that messages stay ROSTER_YOUNG_MS apart. */
     for (entry = first; entry != NULL && roster->urgent;
          entry = TAILQ_NEXT(entry, young)) {

@@ -1,9 +1,9 @@
 /* roster: the TCP connections of one address, as a node knows them. Pure.
  *
  * WHAT
- *   The address' holder notes each connection, and tells the other nodes of those that last for
- *   ROSTER_YOUNG_MS. A holder that has no socket for an entry wakes the client, and then tells
- *   all to forget it. So any node may repeat what it knows: a stale entry costs a few packets.
+ *   The address' holder tells the other nodes of a new connection at once, or within ROSTER_YOUNG_MS
+ *   if it has just told them of another one. A holder that has no socket for an entry wakes the client,
+ *   and then tells all to forget it. So any node may repeat what it knows: a stale entry costs a few packets.
  *
  *   An entry with both ports 0 stands for a host in the address' own network that has connected in the
  *   last ROSTER_NEIGHBOUR_SWEEPS, and so may still have the holder's hardware address.
@@ -39,8 +39,9 @@ struct roster {
     size_t host_len;
     struct table entries;
     TAILQ_HEAD(roster_queue, roster_entry) young, news;
-    bool urgent;    /* the news have a connection that others lack */
-    bool inherited; /* there are new clients to wake; the caller resets it */
+    uint64_t quiet_ms; /* until then, a new connection waits to become news */
+    bool urgent;       /* the news have a connection that others lack */
+    bool inherited;    /* there are new clients to wake; the caller resets it */
 };
 
 /* `host_len`: as ip_len. */

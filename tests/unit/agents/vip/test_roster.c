@@ -65,8 +65,8 @@ static size_t woken_by(struct roster *roster)
 static void connect_client(void)
 {
     roster_opening(&holder, &client, 0);
-    assert_int_equal(news_at(ROSTER_YOUNG_MS - 1, true), 0);
-    assert_int_equal(news_at(ROSTER_YOUNG_MS, true), 1);
+    assert_int_equal(news_at(0, true), 1);
+    assert_int_equal(news_at(ROSTER_YOUNG_MS, true), 0);
 }
 
 static void a_successor_wakes_a_silent_client_a_few_times(void **state)
@@ -79,21 +79,29 @@ static void a_successor_wakes_a_silent_client_a_few_times(void **state)
     assert_int_equal(woken_by(&successor), 0);
 }
 
-static void a_short_connection_is_no_news(void **state)
+static void a_short_connection_after_news_is_none(void **state)
 {
     (void)state;
-    roster_opening(&holder, &client, 0);
-    roster_closing(&holder, &client, 1);
+    roster_opening(&holder, &other, 0);
+    assert_int_equal(news_at(0, true), 1);
+    roster_opening(&holder, &client, 1);
+    roster_closing(&holder, &client, 2);
     assert_int_equal(news_at(LATER_MS, false), 0);
-    assert_int_equal(holder.entries.count, 0);
+    assert_int_equal(holder.entries.count, 1);
 }
 
 static void younger_connections_share_the_message(void **state)
 {
+    struct peer next = other;
+
     (void)state;
     roster_opening(&holder, &client, 0);
-    roster_opening(&holder, &other, ROSTER_YOUNG_MS - 1);
-    assert_int_equal(news_at(ROSTER_YOUNG_MS, true), 2);
+    assert_int_equal(news_at(0, true), 1);
+    roster_opening(&holder, &other, 1);
+    next.port++;
+    roster_opening(&holder, &next, ROSTER_YOUNG_MS - 1);
+    assert_int_equal(news_at(ROSTER_YOUNG_MS, true), 0);
+    assert_int_equal(news_at(ROSTER_YOUNG_MS + 1, true), 2);
     assert_int_equal(news_at(LATER_MS, true), 0);
 }
 
@@ -224,7 +232,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_successor_wakes_a_silent_client_a_few_times),
-        TEST(a_short_connection_is_no_news),
+        TEST(a_short_connection_after_news_is_none),
         TEST(younger_connections_share_the_message),
         TEST(a_fin_ends_only_a_connection_without_a_socket),
         TEST(a_client_without_a_socket_is_woken_before_it_is_forgotten),
