@@ -348,16 +348,18 @@ static int abandon_move(struct failover *failover, struct record *record)
 /* --- a successor --- */
 
 /* The move then continues as it does without a handover. The old primary's report may still
- * help, and Pacemaker waits for that too. */
-static void decline(struct failover *failover)
+ * help, and Pacemaker waits for that too. So only a report in `tried`, the record before the last attempt,
+ * counts. A later one starts the next step. */
+static void decline(struct failover *failover, const struct record *tried)
 {
     struct record old, record;
 
+    if (!failover->mode.gives_up &&
+        !record_is_final(tried, record_get(tried, tried->primary)))
+        return;
     do {
         if (failover_read_record(failover, &old) != 0 || !old.ending ||
-            failover_successor(failover, &old) != FAILOVER_THIS_NODE ||
-            (!failover->mode.gives_up &&
-             !record_is_final(&old, record_get(&old, old.primary))))
+            failover_successor(failover, &old) != FAILOVER_THIS_NODE)
             return;
         record = old;
         record.ahead_term = 0;
@@ -382,7 +384,7 @@ static enum failover_result go_ahead(struct failover *failover,
 {
     const bool needs_lease = record_awaits_lease(old);
     enum failover_result result;
-    struct record record;
+    struct record record = *old, tried;
 
     failover->mode.goes_ahead = true;
     failover->policy.despite_loss = false;
@@ -392,6 +394,7 @@ static enum failover_result go_ahead(struct failover *failover,
     if (result != FAILOVER_DONE)
         return result;
     do {
+        tried = record;
         failover->out.why[0] = '\0';
         result = failover_promote_reported(failover);
     } while (result == FAILOVER_WAITS && !failover->mode.gives_up &&
@@ -400,7 +403,7 @@ static enum failover_result go_ahead(struct failover *failover,
              failover_successor(failover, &record) == FAILOVER_THIS_NODE &&
              !is_report_late(failover, old, &record));
     if (result == FAILOVER_WAITS && !needs_lease)
-        decline(failover);
+        decline(failover, &tried);
     lease->is_prepared(lease->context, false); /* for the step's order */
     return result;
 }

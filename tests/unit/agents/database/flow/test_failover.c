@@ -116,12 +116,81 @@ static void no_change_of_members_is_left_to_a_nosync_standby(void **state)
     assert_true(lossy_standby_reports("c"));
 }
 
+static int write_record(void *context, const struct record *old,
+                        const struct record *next)
+{
+    (void)context, (void)old;
+    record = *next;
+    return 0;
+}
+
+static int is_standby(void *context, struct driver_status *status)
+{
+    (void)context;
+    status->position = record.base;
+    return 0;
+}
+
+static int succeeds(void *context)
+{
+    (void)context;
+    return 0;
+}
+
+static void does_nothing(void *context)
+{
+    (void)context;
+}
+
+static bool is_not_prepared(void *context, bool waits)
+{
+    (void)context, (void)waits;
+    return false;
+}
+
+static bool old_primary_reports_in_the_last_pause(void *context)
+{
+    (void)context;
+    record_find(&record, "a")->final = true;
+    return false;
+}
+
+static void a_successor_does_not_decline_for_a_report_that_it_has_not_tried(
+    void **state)
+{
+    const struct record_store store = {
+        .read = read_record, .write = write_record, .read_health = all_stream};
+    const struct driver driver = {.monitor = is_standby, .demote = succeeds};
+    const struct failover_lease lease = {
+        .managed = true,
+        .prepare = does_nothing,
+        .is_prepared = is_not_prepared,
+        .pause = old_primary_reports_in_the_last_pause};
+    struct failover failover = {.self = "b",
+                                .policy.acks = 1,
+                                .store = &store,
+                                .is_online = is_online,
+                                .driver = &driver};
+
+    (void)state;
+    assert_int_equal(record_parse(TERM_2
+                                  "ending 1\nnode a 2 - 1:10\nnode b 2 member "
+                                  "1:10\nnode c 2 member 1:10\n\nahead 3 b\n",
+                                  &record),
+                     0);
+    assert_int_equal(failover_step(&failover, false, &lease), FAILOVER_WAITS);
+    assert_true(record_find(&record, "a")->final);
+    assert_string_equal(record_successor(&record), "b");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_step_does_not_rely_on_a_filter_that_it_removes),
         cmocka_unit_test(a_stall_bars_a_target_but_not_the_primary),
         cmocka_unit_test(no_change_of_members_is_left_to_a_nosync_standby),
+        cmocka_unit_test(
+            a_successor_does_not_decline_for_a_report_that_it_has_not_tried),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
