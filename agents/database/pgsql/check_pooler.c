@@ -6,6 +6,7 @@
 #include "agents/common/paths.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/pgbouncer.h"
+#include "agents/database/pgsql/start.h"
 
 enum { MOST = 32 };
 
@@ -26,6 +27,35 @@ static void ask(const struct pgsql_session *session, const char *verb,
                         session->paths.dir.uid, -1) == 0;
 }
 
+/* PgBouncer cannot keep a driver from ignoring this error, and only the server's log shows it. */
+static void check_drivers(const struct pgsql_session *session, const char *dir,
+                          struct inspection *inspection)
+{
+    char log[PATH_MAX];
+    const char *const argv[] = {paths_libexec("hotwarm-pgbouncer"),
+                                "search",
+                                dir,
+                                session->paths.data,
+                                log,
+                                NULL};
+    struct launch launch;
+
+    if (!inspection_is_due(inspection, PRECONDITION_PGSQL_POOLER_DRIVER))
+        return;
+    pgsql_start_find_log(session->ocf, &session->paths, log);
+    if (launch_start_as(&launch, (char *const *)(uintptr_t)argv,
+                        session->paths.dir.uid, -1) != 0 ||
+        !launch_finish(&launch, ocf_now_ms() + INSPECTION_WAIT_MS))
+        return;
+    inspection_checked(inspection, PRECONDITION_PGSQL_POOLER_DRIVER);
+    if (launch.status != 0)
+        inspection_fail(inspection, PRECONDITION_PGSQL_POOLER_DRIVER,
+                        "a client may be losing commits: within the last hour, "
+                        "its DEALLOCATE %s has failed, which aborts the "
+                        "transaction",
+                        launch.line);
+}
+
 /* The directory changes when the pooler starts or stops, or gets new files. No answer in time is no
  * defect, because a paused pooler gives none. */
 void pgsql_check_pooler(const struct pgsql_session *session,
@@ -41,8 +71,12 @@ void pgsql_check_pooler(const struct pgsql_session *session,
     if (!pgsql_param_has_pooler(session->ocf))
         return;
     stat(pgsql_pgbouncer_dir(session->ocf, dir), &files);
-    inspection_watch(inspection, PRECONDITION_PGSQL_POOLER,
-                     (uint64_t)(files.st_mtim.tv_sec ^ files.st_mtim.tv_nsec));
+    const uint64_t stamp =
+        (uint64_t)(files.st_mtim.tv_sec ^ files.st_mtim.tv_nsec);
+
+    inspection_watch(inspection, PRECONDITION_PGSQL_POOLER_DRIVER, stamp);
+    check_drivers(session, dir, inspection);
+    inspection_watch(inspection, PRECONDITION_PGSQL_POOLER, stamp);
     if (!inspection_is_due(inspection, PRECONDITION_PGSQL_POOLER))
         return;
     snprintf(questions->host, sizeof questions->host, "%s",

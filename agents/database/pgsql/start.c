@@ -307,6 +307,16 @@ static const char *find_debian_log(const struct pgsql_paths *paths,
     return path;
 }
 
+void pgsql_start_find_log(const struct ocf *ocf,
+                          const struct pgsql_paths *paths, char path[PATH_MAX])
+{
+    const char *given = ocf_text(ocf, PGSQL_LOGFILE);
+    char debian[TEXT_BYTES];
+
+    snprintf(path, PATH_MAX, "%s",
+             *given != '\0' ? given : find_debian_log(paths, debian));
+}
+
 /* Only a major upgrade needs the file, and refuses without it. */
 static int host_server(const struct ocf *ocf, const struct program *program,
                        bool hosted)

@@ -12,6 +12,8 @@
 #ifndef HOTWARM_AGENTS_DATABASE_PGSQL_START_H
 #define HOTWARM_AGENTS_DATABASE_PGSQL_START_H
 
+#include <limits.h>
+
 #include "agents/database/driver.h"
 #include "agents/database/pgsql/paths.h"
 
@@ -23,6 +25,10 @@
 int pgsql_start_server(const struct database *database,
                        const struct pgsql_paths *paths);
 int pgsql_start_standby(const struct pgsql_paths *paths);
+
+/* The file that gets the server's stderr; "" if there is none. */
+void pgsql_start_find_log(const struct ocf *ocf,
+                          const struct pgsql_paths *paths, char path[PATH_MAX]);
 
 /* Restarts a crashed primary after aborting its transactions in single-user mode. */
 int pgsql_start_recover(const struct pgsql_paths *paths);
