@@ -206,7 +206,7 @@ static void print_drivers(const char *version)
     text_paragraph(
         TEXT_DOUBTFUL, "Warning: ",
         "Some drivers can lose commits through PgBouncer without an "
-        "error. PHP's PDO needs PDO::PGSQL_ATTR_DISABLE_PREPARES, and "
+        "error. PDO before PHP 8.4 needs PDO::PGSQL_ATTR_DISABLE_PREPARES, and "
         "Perl's DBD::Pg needs pg_server_prepare => 0. "
         "Go's lib/pq needs binary_parameters=yes.");
     if (*version != '\0' && atoi(version + strlen("1.")) < PREPARES)
