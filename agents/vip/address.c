@@ -4,6 +4,7 @@
 #include <linux/if_addr.h>
 #include <linux/if_addrlabel.h>
 #include <linux/rtnetlink.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -15,6 +16,7 @@ enum {
     MARK = 'h',   /* the kernel's own are small numbers */
     PROTO = 11    /* IFA_PROTO, which headers before Linux 5.18 lack */
 };
+enum { LAST_METRIC = INT32_MAX, LOCAL_ROUTE_MS = 200 };
 
 /* --- looking --- */
 
@@ -207,6 +209,45 @@ static void forget_earlier_holder(const struct address *address)
         ask_neighbour(RTM_DELNEIGH, address);
 }
 
+static void note_local(const struct nlmsghdr *message, void *local)
+{
+    const struct rtmsg *body = mnl_nlmsg_get_payload(message);
+
+    *(bool *)local = body->rtm_type == RTN_LOCAL;
+}
+
+/* About a route for this IPv6 address alone. True: RTM_GETROUTE has found that it leads to this node. */
+static bool ask_route(uint16_t type, uint16_t flags,
+                      const struct address *address)
+{
+    struct netlink ask;
+    struct rtmsg *body = netlink_begin(&ask, type, flags, sizeof *body);
+    bool local = false;
+
+    body->rtm_family = AF_INET6;
+    body->rtm_dst_len = 128;
+    mnl_attr_put(ask.header, RTA_DST, IP_BYTES, address->ip.bytes);
+    if (type != RTM_GETROUTE) {
+        body->rtm_table = RT_TABLE_MAIN;
+        body->rtm_type = RTN_UNICAST;
+        mnl_attr_put_u32(ask.header, RTA_OIF, (uint32_t)address->iface);
+        mnl_attr_put_u32(ask.header, RTA_PRIORITY, LAST_METRIC);
+    }
+    netlink_ask(&ask, NETLINK_ROUTE, note_local, &local);
+    return local;
+}
+
+/* This node's clients of an IPv6 address keep their route to the earlier holder, because the kernel adds the
+ * local route to another table, and only a moment later. A change of the main table makes them look again. */
+static void reroute_local_clients(const struct address *address)
+{
+    for (int ms = 0;
+         ms < LOCAL_ROUTE_MS && !ask_route(RTM_GETROUTE, 0, address); ms++)
+        poll(NULL, 0, 1);
+    ask_route(RTM_NEWROUTE, NLM_F_CREATE, address);
+    ask_route(RTM_DELROUTE, 0, address);
+}
+
 int address_add(const struct address *address)
 {
     struct ifa_cacheinfo life = {.ifa_prefered = address->preferred_s,
@@ -233,6 +274,8 @@ int address_add(const struct address *address)
         mnl_attr_put(ask.header, IFA_CACHEINFO, sizeof life, &life);
     const int code = netlink_ask(&ask, NETLINK_ROUTE, NULL, NULL);
 
+    if (code == 0 && address->ip.family == AF_INET6)
+        reroute_local_clients(address);
     if (code == 0)
         forget_earlier_holder(address);
     return code;
