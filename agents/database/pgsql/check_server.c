@@ -46,6 +46,11 @@ static const char features[] =
     "'^(ssl$|wal_level|track_commit|archive_mode|shared_preload)' AND NOT "
     "(pending_restart AND NOT pg_is_in_recovery())";
 
+/* That setting came with the versions. */
+static const char release[] =
+    "SELECT 'a minor release that gives composite values a version' AS trait "
+    "WHERE current_setting('composite_type_mismatch', true) IS NOT NULL";
+
 /* What an application notices. Where the agent's session has its own value, the files tell. */
 static const char defaults[] =
     "SELECT name || CASE WHEN name ~ '^max_' THEN ' >= ' ELSE ' = ' END || "
@@ -214,6 +219,7 @@ void pgsql_check_server(struct pgsql_session *session,
     pgsql_check(session, inspection, PRECONDITION_PGSQL_CHECKSUM, checksums);
     pgsql_check(session, inspection, PRECONDITION_PGSQL_SENDERS, senders);
     pgsql_check(session, inspection, PRECONDITION_PGSQL_FEATURES, features);
+    pgsql_check(session, inspection, PRECONDITION_PGSQL_RELEASE, release);
     pgsql_check(session, inspection, PRECONDITION_PGSQL_SETTINGS, defaults);
     pgsql_check(session, inspection, PRECONDITION_PGSQL_ARCHIVER, archiver);
     pgsql_check(session, inspection, PRECONDITION_PGSQL_SLOT, slots);

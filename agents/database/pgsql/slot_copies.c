@@ -5,6 +5,7 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "agents/database/pgsql/check.h"
 #include "agents/database/pgsql/installation.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/script.h"
@@ -411,7 +412,23 @@ static bool fetch_older_wal(struct pgsql_session *session, const char *node)
     return true;
 }
 
-/* Names what `hotwarm-postgresql slots` would refuse. A former primary has older segments in
+/* The output plugin of a logical slot's `line`, from its state file. */
+#define PLUGIN                                                                 \
+    "split_part(encode(substr(decode(split_part(line, ' ', 4), 'base64'), "    \
+    "130, 64), 'escape'), '\\000', 1)"
+
+/* Why a consumer could not use the plugin `library` here, or NULL. A role may have its own list. */
+#define PLUGIN_FAULT                                                           \
+    "CASE WHEN NOT EXISTS (SELECT FROM "                                       \
+    "string_to_table(" PGSQL_CHECK_LIBRARY_PATHS ", chr(10)) path WHERE "      \
+    "(pg_stat_file(path, true)).size > 0) THEN 'is not installed' WHEN "       \
+    "library <> ALL (regexp_split_to_array(current_setting("                   \
+    "'output_plugin_libraries', true) || concat(',', (SELECT string_agg(c, "   \
+    "',') FROM pg_db_role_setting, unnest(setconfig) c WHERE c ^@ "            \
+    "'output_plugin_libraries=')), '[=,\" ]+')) THEN 'is not in "              \
+    "output_plugin_libraries' END"
+
+/* Names what `hotwarm-postgresql slots` or a consumer would find. A former primary has older segments in
  * pg_wal than its keeper holds, but the restart of a promotion can remove those. */
 static bool find_obstacles(struct pgsql_session *session)
 {
@@ -430,7 +447,9 @@ static bool find_obstacles(struct pgsql_session *session)
         "substr(f, 9) COLLATE \"C\" >= " KEEPER_SEGMENT ") THEN "
         "'its WAL has not been fetched yet' WHEN count(*) OVER () "
         ">= current_setting('max_replication_slots')::int THEN "
-        "'max_replication_slots is too low' END AS why FROM stored WHERE kind "
+        "'max_replication_slots is too low' WHEN kind = 'logical' THEN "
+        "(SELECT 'its plugin ' || library || ' ' || " PLUGIN_FAULT
+        " FROM " PLUGIN " library) END AS why FROM stored WHERE kind "
         "IN ('logical', 'physical')) s",
         role_of(session));
 }
