@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agents/database/flow/keys.h"
 #include "agents/database/rules/node_list.h"
 #include "lib/buf.h"
 #include "tools/commands/confirm.h"
@@ -51,9 +52,13 @@ struct upgrade {
     json_t *answers; /* nodes[], with the lines "NAME VALUE" of their steps */
     json_t *result;
     uint64_t version, other; /* the one that counts; the unused one, or 0 */
+    bool undecided;          /* the conversion has not told its result */
 };
 
 #define REFUSE(...) report_failure(COMMAND_UNSAFE, __VA_ARGS__)
+#define SETTINGS_OF(order, answer)                                             \
+    GROUP_KEY(&(order)->store, DETAILS_SETTINGS_KEY,                           \
+              tree_get_text(answer, "node"))
 
 /* ---- what is known ---- */
 
@@ -253,6 +258,22 @@ __attribute__((format(printf, 2, 3))) static void say(struct upgrade *upgrade,
         json_string_value(json_array_get(notes, json_array_size(notes) - 1)));
 }
 
+/* Those of the last step. */
+static void say_warnings(struct upgrade *upgrade)
+{
+    static const char mark[] = "warning ";
+
+    for (size_t i = 0; i < upgrade->order.count; i++) {
+        for (const char *line = upgrade->order.answers[i].output, *end;
+             (end = strchr(line, '\n')) != NULL; line = end + 1) {
+            if (strncmp(line, mark, strlen(mark)) != 0)
+                continue;
+            line += strlen(mark);
+            say(upgrade, "%.*s", (int)(end - line), line);
+        }
+    }
+}
+
 /* Stores the order. False: the command ends here, with *code. */
 static bool commence(struct upgrade *upgrade, bool asks, int *code)
 {
@@ -266,13 +287,73 @@ static bool commence(struct upgrade *upgrade, bool asks, int *code)
     return *code == COMMAND_GOOD;
 }
 
+/* False, with an error: a database does not open there, or the primary takes no writes. */
+static bool verify_node(struct upgrade *upgrade, const char *node)
+{
+    struct order *order = &upgrade->order;
+    const struct order_answer *answer = &order->answers[0];
+    const char *why = NULL;
+
+    order->quiet = true;
+    if (ORDER_STEP(order, node, "upgrade-verify") != COMMAND_GOOD)
+        why = answer->code != OCF_ERR_UNIMPLEMENTED ? answer->text : NULL;
+    else if (record_is_primary(&upgrade->record, node) &&
+             !tree_has(answer->values, "writes"))
+        why = "it takes no writes";
+    order->quiet = false;
+    if (why != NULL)
+        command_error("%s: %s", node, why);
+    return why == NULL;
+}
+
+/* Waits for the standbys, which log in over the network, and then tries each server. */
+static int verify(struct upgrade *upgrade, bool copies)
+{
+    int code = await_standbys(upgrade, copies);
+
+    if (code != COMMAND_GOOD)
+        return code;
+    TREE_EACH (answer, upgrade->answers, "nodes") {
+        const char *node = tree_get_text(answer, "node");
+
+        if (!is_delayed(upgrade, node) && !verify_node(upgrade, node))
+            code = copies ? COMMAND_FAILED : COMMAND_UNSAFE;
+    }
+    if (code != COMMAND_GOOD)
+        command_error("%s has version %" PRIu64 ", but does not serve "
+                      "fully. Correct that, and repeat the command%s",
+                      upgrade->name, upgrade->version,
+                      upgrade->other > 0 && upgrade->other < upgrade->version
+                          ? "; or return to the old version with --back"
+                          : "");
+    return code;
+}
+
+/* Until each node has reported again, the status would compare the settings of two versions. */
+static void renew_reports(struct upgrade *upgrade)
+{
+    const uint64_t until_ms = ocf_now_ms() + UINT64_C(1000) * SETTLE_S;
+    struct order *order = &upgrade->order;
+
+    TREE_EACH (answer, upgrade->answers, "nodes") {
+        GROUP_QUERY(order_store(order), "DEL", SETTINGS_OF(order, answer));
+    }
+    TREE_EACH (answer, upgrade->answers, "nodes") {
+        while (ocf_now_ms() < until_ms && record_store_number(GROUP_QUERY(
+                                              order_store(order), "EXISTS",
+                                              SETTINGS_OF(order, answer))) == 0)
+            poll(NULL, 0, PAUSE_MS);
+    }
+}
+
 static int conclude(struct upgrade *upgrade)
 {
-    int code = await_standbys(upgrade, true);
+    int code = verify(upgrade, true);
 
     if (code != COMMAND_GOOD ||
         (code = order_finish(&upgrade->order)) != COMMAND_GOOD)
         return code;
+    renew_reports(upgrade);
     tree_string(upgrade->result, "verdict", "done");
     text_paragraph(TEXT_GOOD,
                    "Done: ", "%s serves with PostgreSQL %" PRIu64 ".",
@@ -330,6 +411,23 @@ static int check_nodes(const struct upgrade *upgrade)
     return promotable > 1 ? check_parameters(upgrade)
                           : REFUSE("without a standby that may be promoted, "
                                    "there would be no way back");
+}
+
+/* An earlier minor release may write values that a later one cannot read. */
+static int check_releases(const struct upgrade *upgrade, const json_t *primary)
+{
+    const char *release = tree_get_text(primary, "release");
+
+    TREE_EACH (answer, upgrade->answers, "nodes") {
+        if (*release != '\0' && tree_has(answer, "release") &&
+            !tree_is(answer, "release", release))
+            return REFUSE("%s has PostgreSQL %s, but %s has %s: install the "
+                          "same release on all nodes",
+                          tree_get_text(primary, "node"), release,
+                          tree_get_text(answer, "node"),
+                          tree_get_text(answer, "release"));
+    }
+    return COMMAND_GOOD;
 }
 
 static uint64_t estimate_copy_s(const struct upgrade *upgrade, uint64_t size_mb)
@@ -403,9 +501,6 @@ static int give_up(struct upgrade *upgrade, int code)
 {
     upgrade->order.quiet = true;
     ON_ALL(upgrade, "upgrade-discard");
-    if (upgrade->order.begun ||
-        (upgrade->order.resumes && upgrade->given[CHECK] == NULL))
-        order_finish(&upgrade->order);
     return code;
 }
 
@@ -440,6 +535,7 @@ static int convert(struct upgrade *upgrade, const json_t *primary, uint64_t to)
                                       "the upgrade has failed, and %s "
                                       "continues with version %" PRIu64,
                                       upgrade->name, upgrade->version));
+    upgrade->undecided = true;
     return report_failure(code,
                           "the agents continue with one of the versions: see "
                           "hotwarm status %s, and then repeat this command",
@@ -470,7 +566,10 @@ static int prepare_and_convert(struct upgrade *upgrade, uint64_t to)
     if (!tree_has(primary, "pause_s"))
         return give_up(upgrade,
                        REFUSE("the primary has moved: repeat the command"));
+    if (check_releases(upgrade, primary) != COMMAND_GOOD)
+        return give_up(upgrade, COMMAND_UNSAFE);
     describe(upgrade, primary);
+    say_warnings(upgrade);
     return commence(upgrade, tree_has(primary, "lost_slots"), &code)
                ? convert(upgrade, primary, to)
                : give_up(upgrade, code);
@@ -479,7 +578,8 @@ static int prepare_and_convert(struct upgrade *upgrade, uint64_t to)
 static int go_forward(struct upgrade *upgrade)
 {
     const uint64_t to = command_number(upgrade->order.call, TO);
-    const bool analyzes = upgrade->version != to || upgrade->order.resumes;
+    const bool analyzes =
+        upgrade->version != to || upgrade->other > 0 || upgrade->order.resumes;
     int code;
 
     if (upgrade->version == to) {
@@ -496,6 +596,8 @@ static int go_forward(struct upgrade *upgrade)
             COMMAND_FAILED,
             "%s has the new version, but lacks statistics: repeat this command",
             upgrade->name);
+    if (analyzes)
+        say_warnings(upgrade);
     return conclude(upgrade);
 }
 
@@ -575,7 +677,7 @@ static int check_pending(const struct upgrade *upgrade, const char *name,
 
 static int finish(struct upgrade *upgrade)
 {
-    int code = await_standbys(upgrade, false);
+    int code = verify(upgrade, false);
 
     if (code != COMMAND_GOOD)
         return code;
@@ -600,6 +702,29 @@ static int finish(struct upgrade *upgrade)
 
 /* ---- the command ---- */
 
+/* The agents complete or undo every step, so an unfinished order only tells what to repeat. A command that has
+ * told why it fails ends its order, which would keep out the commands that can correct the cause. */
+static int work(struct upgrade *upgrade)
+{
+    const char *const *given = upgrade->given;
+    const size_t mode = given[TO] != NULL     ? TO
+                        : given[BACK] != NULL ? BACK
+                                              : FINISH;
+    char option[16];
+    int code;
+
+    if ((code = find_nodes(upgrade)) == COMMAND_GOOD &&
+        (code = find_versions(upgrade)) == COMMAND_GOOD)
+        code = mode == TO     ? go_forward(upgrade)
+               : mode == BACK ? go_back(upgrade)
+                              : finish(upgrade);
+    snprintf(option, sizeof option, "--%s", options[mode].name);
+    if (given[CHECK] == NULL && !upgrade->undecided &&
+        lines_has_word(order_noted(&upgrade->order, "command"), option))
+        order_finish(&upgrade->order);
+    return code;
+}
+
 static int upgrade_database(json_t *cluster, const struct call *call)
 {
     struct upgrade upgrade = {.given = call->given};
@@ -622,12 +747,8 @@ static int upgrade_database(json_t *cluster, const struct call *call)
     code = order_open(&upgrade.order, call, cluster, resource, "upgrade");
     upgrade.order.timeout_s = 86400;
     if (code == COMMAND_GOOD &&
-        (code = order_hold(&upgrade.order)) == COMMAND_GOOD &&
-        (code = find_nodes(&upgrade)) == COMMAND_GOOD &&
-        (code = find_versions(&upgrade)) == COMMAND_GOOD)
-        code = call->given[TO] != NULL     ? go_forward(&upgrade)
-               : call->given[BACK] != NULL ? go_back(&upgrade)
-                                           : finish(&upgrade);
+        (code = order_hold(&upgrade.order)) == COMMAND_GOOD)
+        code = work(&upgrade);
     order_close(&upgrade.order);
     json_decref(upgrade.answers);
     buf_free(&upgrade.nodes);

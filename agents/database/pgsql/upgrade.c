@@ -34,9 +34,10 @@
 #include "agents/database/support/unit.h"
 #include "lib/event.h"
 
-enum { GROUP_MS = 20000, TURN_MS = 60000, START_MS = 30000 };
+enum { GROUP_MS = 20000, TURN_MS = 60000, START_MS = 30000, WHY_BYTES = 2048 };
 
 #define UNUSED PGSQL_FILE("unused")
+#define REPORT PGSQL_FILE("upgrade.log")
 #define SET(text, value)                                                       \
     snprintf(text, sizeof(text), "%.*s", (int)sizeof(text) - 1, value)
 
@@ -412,6 +413,14 @@ static int run_analyze(const struct order_call *call)
              run_script(call, &versions, "analyze", NULL));
 }
 
+static int run_verify(const struct order_call *call)
+{
+    struct pgsql_versions versions;
+
+    return !(begin(call, &versions) &&
+             run_script(call, &versions, "verify", NULL));
+}
+
 /* --- the pause --- */
 
 static bool convert(const struct order_call *call,
@@ -472,10 +481,22 @@ static bool reopen(const struct order_call *call)
     return role_publish(action, result, true) == FAILOVER_DONE;
 }
 
+/* A reason is shortened for Pacemaker, so pg_upgrade's is taken from the report. */
+static void find_cause(const struct order_call *call, char why[WHY_BYTES])
+{
+    const struct pgsql_session *session = call->context;
+    const char *reason = ocf_last_reason(call->ocf);
+
+    if (!smallfile_read_line(&session->paths.dir, REPORT, why, WHY_BYTES) ||
+        *why == '\0')
+        snprintf(why, WHY_BYTES, "%s",
+                 *reason != '\0' ? reason : call->action->trouble);
+}
+
 static int run_convert(const struct order_call *call)
 {
     struct action *action = call->action;
-    char why[DRIVER_TROUBLE_BYTES];
+    char why[WHY_BYTES];
     struct pgsql_versions versions;
     struct program_seen program;
     struct record record;
@@ -487,6 +508,7 @@ static int run_convert(const struct order_call *call)
     if (!program.promoted || !record_is_primary(&record, action->self) ||
         !names(&record, &versions.used) || !is_newer(&versions))
         return ORDER_STEP_FAIL("this node is no longer the prepared primary");
+    pgsql_paths_remove(&((struct pgsql_session *)call->context)->paths, REPORT);
     if (!change_record(
             action, &(struct change){.what = END_LEASE, .term = record.term}))
         return 1;
@@ -501,8 +523,7 @@ static int run_convert(const struct order_call *call)
     const uint64_t began_ms = ocf_now_ms();
     const bool converted = convert(call, &versions, record.term);
 
-    SET(why, *ocf_last_reason(call->ocf) != '\0' ? ocf_last_reason(call->ocf)
-                                                 : action->trouble);
+    find_cause(call, why);
     order_step_say(converted ? "opening" : "returning to the old version");
     if (converted)
         pgsql_paths_remove(&((struct pgsql_session *)call->context)->paths,
@@ -540,10 +561,7 @@ static int run_back(const struct order_call *call)
 }
 
 const struct order_step pgsql_upgrade_steps[] = {
-    {"upgrade-state", 0, run_state},
-    {"upgrade-prepare", 3, run_prepare},
-    {"upgrade-convert", 2, run_convert},
-    {"upgrade-analyze", 0, run_analyze},
-    {"upgrade-back", 3, run_back},
-    {"upgrade-discard", 0, run_discard},
-    {0}};
+    {"upgrade-state", 0, run_state},     {"upgrade-prepare", 3, run_prepare},
+    {"upgrade-convert", 2, run_convert}, {"upgrade-analyze", 0, run_analyze},
+    {"upgrade-verify", 0, run_verify},   {"upgrade-back", 3, run_back},
+    {"upgrade-discard", 0, run_discard}, {0}};

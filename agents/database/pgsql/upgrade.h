@@ -15,6 +15,7 @@
  *
  * INVARIANTS (tests/ocf/run-pgsql-upgrade)
  *   pg_upgrade begins only when every standby has the shutdown checkpoint.
+ *   No worker of an extension and no login trigger runs during pg_upgrade.
  *   Old files that are linked lose their pg_control before the agent starts the new version.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_PGSQL_UPGRADE_H
@@ -27,6 +28,7 @@
  *   upgrade-prepare TO BINDIR PGDATA  checks, and creates the other one. The paths may be ""
  *   upgrade-convert SECONDS STANDBY…  on the primary: the table above. pg_upgrade may take that long
  *   upgrade-analyze                   on the primary, afterwards
+ *   upgrade-verify                    logs in to each database. A primary prints `writes`
  *   upgrade-back NODE KEPT STOPPED    on the primary; or on any node, if that is the stopped primary
  *   upgrade-discard                   deletes the other one */
 extern const struct order_step pgsql_upgrade_steps[];
