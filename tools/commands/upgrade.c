@@ -52,7 +52,7 @@ struct upgrade {
     json_t *answers; /* nodes[], with the lines "NAME VALUE" of their steps */
     json_t *result;
     uint64_t version, other; /* the one that counts; the unused one, or 0 */
-    bool undecided;          /* the conversion has not told its result */
+    bool undecided; /* a change of the version has not told its result */
 };
 
 #define REFUSE(...) report_failure(COMMAND_UNSAFE, __VA_ARGS__)
@@ -652,6 +652,7 @@ static int go_back(struct upgrade *upgrade)
     code =
         ORDER_STEP(&upgrade->order, stopped ? node : primary, "upgrade-back",
                    node, tree_get_text(source, "kept"), stopped ? primary : "");
+    upgrade->undecided = code == COMMAND_TIMEOUT;
     if (code != COMMAND_GOOD)
         return code;
     note_change(upgrade, upgrade->other);
