@@ -199,6 +199,13 @@ static bool judge_data(const struct place *at)
     return tree_has(at->member, "rule");
 }
 
+/* Pacemaker sees no change meanwhile, and the primary's last report stays. */
+static bool is_upgrading(const struct view *view)
+{
+    return view->record.ending &&
+           tree_is(view->group->tree, "order", "upgrade");
+}
+
 /* If the agent makes no health reports, only Pacemaker has the reason. */
 static const char *why_read_only(const struct place *at)
 {
@@ -209,6 +216,8 @@ static const char *why_read_only(const struct place *at)
         return cluster_failure_reason(listed);
     if (is_closed(&at->view->record))
         return "this site is closed";
+    if (is_upgrading(at->view))
+        return "hotwarm upgrade pauses it";
     return at->health.state == HEALTH_PRIMARY
                ? "the record does not name it as the primary"
                : why_or(at, "it does not have all writes yet");
@@ -224,11 +233,13 @@ static void judge_promoted(const struct place *at)
     bool writable =
         at->view->group->indirect ||
         (strcmp(record->primary, at->node) == 0 && !is_closed(record) &&
-         !record_is_final(record, at->recorded) &&
+         !record_is_final(record, at->recorded) && !is_upgrading(at->view) &&
          (!reported || state == HEALTH_PRIMARY ||
           (state == HEALTH_BUSY && !record->ending)));
 
     tree_flag(at->member, "serves", writable);
+    if (is_upgrading(at->view))
+        tree_string(at->member, "health", health_state_name(HEALTH_BUSY));
     if (writable && !reported) {
         tree_string(at->member, "health", health_state_name(HEALTH_UNKNOWN));
         set_no_report(at);
@@ -637,6 +648,7 @@ void database_amend(struct group *group, const char *run_dir)
                      "writes.",
                      group->name, view.unreadable);
     take_sites(&view);
+    unfinished_take(group, run_dir);
     database_take_primary(&view);
     take_last_errors(&view);
     reports_take_defects(group, view.reply);
@@ -677,6 +689,5 @@ void database_amend(struct group *group, const char *run_dir)
     group->details = json_object();
     reports_take(group, view.reply);
     lost_slots_take(group, run_dir);
-    unfinished_take(group, run_dir);
     freeReplyObject(view.reply);
 }
