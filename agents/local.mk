@@ -95,6 +95,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/actions/reinit.c agents/database/actions/reinit.h \
 	agents/database/node/events.c agents/database/node/events.h \
 	agents/database/node/retention.c agents/database/node/retention.h \
+	agents/database/report/kept.c agents/database/report/kept.h \
 	agents/database/report/outdated.c agents/database/report/outdated.h \
 	agents/database/report/settings.c agents/database/report/settings.h \
 	agents/database/support/disk.c agents/database/support/disk.h \

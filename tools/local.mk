@@ -91,6 +91,7 @@ libadmin_a_SOURCES = \
 	tools/facts/firewall.c tools/facts/firewall.h \
 	tools/facts/group.c tools/facts/group.h \
 	tools/facts/group_compose.c \
+	tools/facts/hearsay.c tools/facts/hearsay.h \
 	tools/facts/lines.c tools/facts/lines.h \
 	tools/facts/pacemaker.c tools/facts/pacemaker.h \
 	tools/facts/pooler.c tools/facts/pooler.h \

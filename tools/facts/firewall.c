@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "lib/usage.h"
 #include "tools/facts/run.h"
 
 /* A front end comes before the program that it uses. */
@@ -36,6 +37,10 @@ static const char *nft_command(char text[FIREWALL_COMMAND_BYTES],
 const char *firewall_command(char text[FIREWALL_COMMAND_BYTES],
                              const char *port)
 {
+    uint64_t number;
+
+    if (!usage_number(port, 1, UINT16_MAX, &number))
+        return NULL;
     for (size_t i = 0; i < sizeof programs / sizeof programs[0]; i++) {
         if (access(programs[i].path, F_OK) != 0)
             continue;

@@ -4,7 +4,7 @@
 
 enum { FIREWALL_COMMAND_BYTES = 128 };
 
-/* NULL: no such program is installed. */
+/* NULL: no such program is installed, or `port` is not the number of one. */
 const char *firewall_command(char text[FIREWALL_COMMAND_BYTES],
                              const char *port);
 

@@ -2,16 +2,18 @@
 
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "agents/database/flow/keys.h"
 #include "agents/database/pgsql/slot_list.h"
 #include "lib/ctl.h"
 #include "tools/facts/defects.h"
+#include "tools/facts/hearsay.h"
 #include "tools/output/findings.h"
 #include "tools/output/text.h"
 
-enum { ASK_MS = 3000 };
+enum { ASK_MS = 3000, NAME_MOST = 63 };
 
 /* `name` may be NULL. NULL after a failure. */
 static redisReply *ask(const json_t *resource, const char *run_dir,
@@ -33,6 +35,22 @@ static redisReply *ask(const json_t *resource, const char *run_dir,
     return NULL;
 }
 
+/* PostgreSQL allows no other. Names become part of a command. */
+static bool is_name(const char *text, size_t len)
+{
+    return len > 0 && len <= NAME_MOST &&
+           strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789_") == len;
+}
+
+static void add_slot(json_t *slots, const char *name, const char *stored)
+{
+    char *reason = hearsay_copy(stored);
+
+    if (is_name(name, strlen(name)))
+        tree_string(slots, name, reason);
+    free(reason);
+}
+
 bool lost_slots_read(const json_t *resource, const char *run_dir, json_t *slots)
 {
     redisReply *reply = ask(resource, run_dir, "HGETALL", NULL);
@@ -40,7 +58,7 @@ bool lost_slots_read(const json_t *resource, const char *run_dir, json_t *slots)
     if (reply == NULL)
         return false;
     for (size_t i = 0; i + 1 < reply->elements; i += 2)
-        tree_string(slots, reply->element[i]->str, reply->element[i + 1]->str);
+        add_slot(slots, reply->element[i]->str, reply->element[i + 1]->str);
     freeReplyObject(reply);
     return true;
 }
@@ -91,8 +109,12 @@ void lost_slots_add_finding(json_t *result, const json_t *tree)
     struct buf names = {0};
 
     for (const char *at = slots; *at != '\0'; at += strspn(at, ") ")) {
-        buf_printf(&names, "%s%.*s", names.len > 0 ? "," : "",
-                   (int)strcspn(at, " "), at);
+        const size_t len = strcspn(at, " ");
+
+        /* A reason may have parentheses of its own. */
+        if (is_name(at, len) && strncmp(at + len, " (", 2) == 0)
+            buf_printf(&names, "%s%.*s", names.len > 0 ? "," : "", (int)len,
+                       at);
         at += strcspn(at, ")");
     }
     buf_u8(&names, '\0');

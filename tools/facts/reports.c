@@ -9,12 +9,14 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agents/common/paths.h"
 #include "agents/database/flow/keys.h"
 #include "agents/database/node/events.h"
-#include "agents/database/report/details.h"
+#include "agents/database/report/kept.h"
 #include "lib/mem.h"
 #include "tools/facts/backups.h"
 #include "tools/facts/defects.h"
+#include "tools/facts/hearsay.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/retained.h"
 #include "tools/output/findings.h"
@@ -30,6 +32,21 @@ enum {
 
 /* ---- the replica group ---- */
 
+static void filter_texts(const redisReply *reply)
+{
+    for (size_t i = 0; i < reply->elements; i++) {
+        redisReply *text = reply->element[i];
+
+        if (text->type != REDIS_REPLY_STRING)
+            continue;
+        char *kept = hearsay_copy(text->str);
+
+        free(text->str);
+        text->str = kept;
+        text->len = strlen(kept);
+    }
+}
+
 /* Takes over the list `command`. */
 static int ask(const struct group *group, const char *run_dir, json_t *command,
                redisReply **reply)
@@ -43,6 +60,8 @@ static int ask(const struct group *group, const char *run_dir, json_t *command,
     for (size_t i = 0; i < count; i++)
         words[i] = json_string_value(json_array_get(command, i));
     int rc = ctl_ask(path, ocf_now_ms() + ASK_MS, count, words, reply);
+    if (rc == 0)
+        filter_texts(*reply);
     free(words);
     json_decref(command);
     return rc;
@@ -234,14 +253,16 @@ void reports_set_lag(json_t *member, int64_t bytes, int64_t transactions,
     set_figure(member, "lag_ms", ms);
 }
 
-static void take_kept(json_t *member, const char *text)
+static void take_kept(json_t *member, const char *name, const char *text)
 {
     char value[LINE_BYTES];
 
-    if (first_line(text, "kept_path", value))
-        tree_string(member, "kept_path", value);
-    if (first_line(text, "kept_command", value))
-        tree_string(member, "kept_command", value);
+    if (!first_line(text, "kept_path", value))
+        return;
+    tree_string(member, "kept_path", value);
+    if (first_line(text, "kept_script", value))
+        tree_text(member, "kept_command", "sh %s/%s/" KEPT_SCRIPT,
+                  paths_run_dir(), name);
     if (first_line(text, "kept_transactions", value))
         tree_number(member, "kept_transactions",
                     strtoull(value, NULL, 10) & INT64_MAX);
@@ -262,7 +283,6 @@ void reports_print_kept(const json_t *tree)
                        "%s. Transactions: %s.",
                        tree_get_text(member, "node"),
                        tree_get_text(member, "kept_path"), count);
-        /* It has quotes, so it must not wrap. */
         if (tree_has(member, "kept_command"))
             printf("      To read them, type there:\n        %s\n",
                    tree_get_text(member, "kept_command"));
@@ -372,7 +392,7 @@ void reports_take(const struct group *group, const redisReply *reply)
         json_object_set_new(texts, "settings", json_string_nocheck(settings));
         take_details(group, member, details);
         if (tree_has(group->tree, "site_role"))
-            take_kept(member, details);
+            take_kept(member, group->name, details);
         if (*settings != '\0')
             take_settings(member, settings);
     }

@@ -11,6 +11,8 @@
  *      invalid_configuration    where the server's files have an error
  *      kept_path, kept_transactions, kept_command    with a second site: the writes set aside last
  *
+ *   Every text has passed hearsay.h, and kept_command has no word from the group.
+ *
  *   group->details has, under each node's name, the texts "details" and "settings".
  */
 #ifndef HOTWARM_FACTS_REPORTS_H

@@ -10,6 +10,7 @@
 #include "agents/database/site/link_protocol.h"
 #include "lib/event.h"
 #include "tools/facts/cluster.h"
+#include "tools/facts/hearsay.h"
 #include "tools/facts/reports.h"
 #include "tools/facts/run.h"
 #include "tools/output/findings.h"
@@ -138,6 +139,8 @@ void sites_judge(struct sites *sites, const json_t *resource,
                    age_ms(&sites->other) < recent_ms(resource);
     if (sites->own.role != site_reported_role(record))
         sites->own.why[0] = '\0';
+    hearsay_filter(sites->own.why, sizeof sites->own.why);
+    hearsay_filter(sites->other.why, sizeof sites->other.why);
     site_report_update(&sites->own, record);
     find_trouble(sites, tree_get_text(resource, "name"));
     find_defect(sites);

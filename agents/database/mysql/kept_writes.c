@@ -17,7 +17,7 @@
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/user.h"
-#include "agents/database/report/details.h"
+#include "agents/database/report/kept.h"
 #include "agents/database/support/durable.h"
 #include "lib/buf.h"
 
@@ -356,6 +356,6 @@ void mysql_kept_writes_describe(struct details *details)
         print_for_data(&command, details->ocf, path);
     else
         print_for_logs(&command, which, path);
-    details_add(details, "kept_command", buf_text(&command));
+    kept_describe(details, buf_text(&command));
     buf_free(&command);
 }
