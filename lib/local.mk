@@ -8,6 +8,7 @@ libpure_a_SOURCES = \
 	lib/mem.c lib/mem.h \
 	lib/region.c lib/region.h \
 	lib/result.c lib/result.h \
+	lib/shorten.c lib/shorten.h \
 	lib/stream.c lib/stream.h \
 	lib/table.c lib/table.h \
 	lib/uuid.c lib/uuid.h

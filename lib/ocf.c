@@ -13,6 +13,7 @@
 
 #include "lib/now.h"
 #include "lib/overdue.h"
+#include "lib/shorten.h"
 #include "lib/stall.h"
 
 struct value {
@@ -160,8 +161,7 @@ void ocf_log(const struct ocf *ocf, int priority, const char *format, ...)
     va_list args;
 
     va_start(args, format);
-    if (vsnprintf(text, sizeof text, format, args) < 0)
-        text[0] = '\0';
+    shorten_vformat(text, sizeof text, format, args);
     va_end(args);
     log_line(ocf, priority, true, ocf_one_line(text, sizeof text - 1));
 }
@@ -213,7 +213,7 @@ void ocf_print_reason(const char *why)
 static void print_reason(const struct ocf *ocf, char *text)
 {
     shorten_words(text, OCF_REASON_MAX);
-    ocf_one_line(text, OCF_REASON_MAX);
+    shorten(text, OCF_REASON_MAX);
     if (!ocf->quiet)
         ocf_print_reason(text);
 }
@@ -224,8 +224,7 @@ void ocf_reason(const struct ocf *ocf, const char *format, ...)
     va_list args;
 
     va_start(args, format);
-    if (vsnprintf(text, sizeof text, format, args) < 0)
-        text[0] = '\0';
+    shorten_vformat(text, sizeof text, format, args);
     va_end(args);
     ocf_one_line(text, sizeof text - 1);
     if (!ocf->quiet)
@@ -254,7 +253,7 @@ void ocf_explain(const struct ocf *ocf, const struct stall *stall)
     if (strlen(text) <= room)
         ocf_reason(ocf, "%s; %s", text, state);
     else if (stall->state >= STALL_FULL)
-        ocf_reason(ocf, "%s...; %s", ocf_one_line(text, room - 3), state);
+        ocf_reason(ocf, "%s; %s", shorten(text, room), state);
     else
         ocf_log(ocf, LOG_NOTICE, "%s", state);
     ocf->said->explained = true;

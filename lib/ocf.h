@@ -28,7 +28,7 @@
  *   A strict action never runs with a bad parameter that it needs: validate-all gives
  *   OCF_ERR_CONFIGURED and all others OCF_ERR_ARGS (on this node only). An
  *   action that is not strict always runs; a bad number then has its default.
- *   A reason is one line of at most OCF_REASON_MAX bytes of whole characters.
+ *   A reason is one line of at most OCF_REASON_MAX bytes (shorten.h).
  *
  * OWNERSHIP
  *   struct ocf belongs to ocf_main. What ocf_text returns lives as long.
