@@ -4,53 +4,63 @@
 #include "lib/buf.h"
 #include "tools/help.h"
 
-/* F(command, the words of an example) */
+/* Every command takes all options of help.h. Its own help lists only these. */
+enum {
+    PLAIN = 1 << HELP_OUTPUT_AS,
+    ASKS = PLAIN | 1 << HELP_CONFIRM,
+    STATE = PLAIN | 1 << HELP_STATE_DIR,
+    OFFLINE =
+        ASKS | STATE | 1 << HELP_RUN_DIR | 1 << HELP_USER | 1 << HELP_DAEMON
+};
+
+/* F(command, the words of an example, its options) */
 #define COMMANDS(PART, TASK, F)                                                \
     PART("Databases")                                                          \
     TASK("Create or remove")                                                   \
-    F(setup, "pgsql --address 10.0.0.20 --fast")                               \
-    F(nodes, "--check")                                                        \
-    F(leave, "db --check")                                                     \
+    F(setup, "pgsql --address 10.0.0.20 --fast", PLAIN)                        \
+    F(nodes, "--check", PLAIN)                                                 \
+    F(leave, "db --check", ASKS)                                               \
     TASK("Inspect")                                                            \
-    F(status, "db")                                                            \
-    F(explain, "db node2")                                                     \
-    F(history, "db --last 3")                                                  \
-    F(verify, "db")                                                            \
+    F(status, "db", STATE)                                                     \
+    F(explain, "db node2", PLAIN)                                              \
+    F(history, "db --last 3", PLAIN)                                           \
+    F(verify, "db", PLAIN)                                                     \
     TASK("Maintain")                                                           \
-    F(config, "db set work_mem=8MB")                                           \
-    F(restart, "db")                                                           \
-    F(upgrade, "db --to 18 --check")                                           \
-    F(backup, "db run")                                                        \
+    F(config, "db set work_mem=8MB", ASKS)                                     \
+    F(restart, "db", PLAIN)                                                    \
+    F(upgrade, "db --to 18 --check", ASKS)                                     \
+    F(backup, "db run", ASKS)                                                  \
     TASK("Move the primary")                                                   \
-    F(switchover, "db node2")                                                  \
-    F(site, "move db --check")                                                 \
-    F(drill, "db crash --check")                                               \
+    F(switchover, "db node2", PLAIN)                                           \
+    F(site, "move db --check", ASKS)                                           \
+    F(drill, "db crash --check", ASKS)                                         \
     TASK("Repair")                                                             \
-    F(reinit, "db node3")                                                      \
-    F(adopt, "db node1")                                                       \
-    F(acknowledge, "db orders_slot")                                           \
+    F(reinit, "db node3", ASKS)                                                \
+    F(adopt, "db node1", ASKS)                                                 \
+    F(acknowledge, "db orders_slot", PLAIN)                                    \
     PART("The cluster")                                                        \
     TASK("Find problems")                                                      \
-    F(doctor, "--output-as=json")                                              \
+    F(doctor, "--output-as=json", PLAIN)                                       \
     TASK("Before a reboot")                                                    \
-    F(check, "node2")                                                          \
+    F(check, "node2", PLAIN)                                                   \
     TASK("Monitor and plan")                                                   \
-    F(metrics, "--listen 127.0.0.1:9464")                                      \
-    F(availability, "db")                                                      \
+    F(metrics, "--listen 127.0.0.1:9464", PLAIN)                               \
+    F(availability, "db", PLAIN)                                               \
     PART("Replica groups")                                                     \
     TASK("Back up")                                                            \
-    F(snapshot, "ledger /var/backups/ledger.backup")                           \
-    F(restore, "ledger /var/backups/ledger.backup --check")                    \
+    F(snapshot, "ledger /var/backups/ledger.backup", STATE)                    \
+    F(restore, "ledger /var/backups/ledger.backup --check", OFFLINE)           \
     TASK("After losing nodes")                                                 \
-    F(remove_voter, "ledger node3")                                            \
-    F(force, "ledger")                                                         \
-    F(reset, "ledger")
+    F(remove_voter, "ledger node3", PLAIN)                                     \
+    F(force, "ledger", OFFLINE)                                                \
+    F(reset, "ledger", OFFLINE)
 #define SKIP(title)
-#define DECLARE(name, words) extern const struct command command_##name;
-#define ADDRESS(name, words) &command_##name,
+#define DECLARE(name, words, kind) extern const struct command command_##name;
+#define ADDRESS(name, words, kind) &command_##name,
 #define PART_ROW(title) {.part = (title)},
 #define TASK_ROW(title) {.task = (title)},
-#define ROW(name, words) {.command = &command_##name, .example = (words)},
+#define ROW(name, words, kind)                                                 \
+    {.command = &command_##name, .example = (words), .options = (kind)},
 
 COMMANDS(SKIP, SKIP, DECLARE)
 const struct command *const commands[] = {COMMANDS(SKIP, SKIP, ADDRESS) NULL};

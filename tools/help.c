@@ -47,13 +47,10 @@ const struct usage_option help_options[HELP_OPTIONS] = {
                       .text = "Prints the version. Also -V."},
 };
 
-#define EXIT_STATUS                                                            \
-    "Exit status: 0 if the command succeeded, 1 if it failed, 2 if the usage " \
-    "was wrong. Each command's help lists its other codes. They are "          \
-    "Pacemaker's: crm_error --exit CODE explains one."
-
-static const char NOTES[] = EXIT_STATUS
-    "\n\n"
+static const char NOTES[] =
+    "Exit status: 0 if the command succeeded, 1 if it failed, 2 if the usage "
+    "was wrong. Each command's help lists its other codes. They are "
+    "Pacemaker's: crm_error --exit CODE explains one.\n\n"
     "Text has colours only on a terminal, and not if NO_COLOR is set. The "
     "schema of the XML is hotwarm/api/result.rng in the directory for shared "
     "data. Within one major api-version, names are only added.\n\n"
@@ -92,7 +89,6 @@ static void page_begin(struct page *page)
                        "If the daemon or the cluster is down, read-only "
                        "commands use this node's files, and note that.",
         .options = page->rows,
-        .ending = EXIT_STATUS,
         .see_also = "hotwarmd(8), pcs(8), crm_mon(8), corosync-quorumtool(8)"};
 }
 
@@ -119,12 +115,6 @@ static void page_command(struct page *page, const struct command *command)
 
     page_add(page, &row, 1);
     page_add(page, command->options, command->option_count);
-}
-
-static void page_options(struct page *page)
-{
-    page_heading(page, "Options of all commands");
-    page_add(page, help_options, HELP_OPTIONS);
 }
 
 static void print_overview(void)
@@ -168,10 +158,15 @@ void help_print(const struct command *command)
     page_begin(&page);
     page.usage.synopsis = synopsis;
     page.usage.description = description;
-    if (command->option_count > 0)
-        page_heading(&page, "Options");
+    page.usage.ending =
+        "Exit status: 0 if the command succeeded, 1 if it failed, 2 if the "
+        "usage was wrong. man hotwarm has the options of all commands.";
+    page_heading(&page, "Options");
     page_add(&page, command->options, command->option_count);
-    page_options(&page);
+    for (size_t i = 0; i < HELP_OPTIONS; i++) {
+        if ((row->options & 1U << i) != 0)
+            page_add(&page, &help_options[i], 1);
+    }
     usage_help(&page.usage, stdout);
 }
 
@@ -185,6 +180,7 @@ void help_manual(void)
         page_heading(&page, commands[i]->name);
         page_command(&page, commands[i]);
     }
-    page_options(&page);
+    page_heading(&page, "Options of all commands");
+    page_add(&page, help_options, HELP_OPTIONS);
     usage_manual(&page.usage, stdout);
 }

@@ -36,6 +36,7 @@ struct help_row {
     const char *part, *task;
     const struct command *command;
     const char *example; /* the words after its name */
+    unsigned options;    /* 1 << help_option: those that concern it */
 };
 extern const struct help_row help_rows[];
 
