@@ -121,21 +121,26 @@ static void report_leases(void *context, struct buf *lines)
 {
     const struct lease_service *service = context;
     const uint64_t now_ms = monotonic_ms();
-    struct buf backed = {0}, denied = {0};
+    struct buf backed = {0}, holders = {0}, denied = {0};
 
     for (size_t i = 0; i < LEASE_NAMES; i++) {
         const struct lease_name *row = &service->lease->names[i];
 
         if (strpbrk(row->name, " \r\n") != NULL)
             continue;
-        if (lease_is_backed(service->lease, row, now_ms))
+        if (lease_is_backed(service->lease, row, now_ms)) {
             buf_printf(&backed, "%s ", row->name);
+            buf_printf(&holders, "%s=%" PRIu32 " ", row->name,
+                       row->promised_to);
+        }
         if (lease_is_denied(service->lease, row, now_ms))
             buf_printf(&denied, "%s ", row->name);
     }
-    buf_printf(lines, "leases_backed:%s\r\nleases_denied:%s\r\n",
-               buf_text(&backed), buf_text(&denied));
+    buf_printf(lines,
+               "leases_backed:%s\r\nlease_holders:%s\r\nleases_denied:%s\r\n",
+               buf_text(&backed), buf_text(&holders), buf_text(&denied));
     buf_free(&backed);
+    buf_free(&holders);
     buf_free(&denied);
 }
 

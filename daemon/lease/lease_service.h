@@ -8,8 +8,8 @@
  *      +held           granted
  *      :N              not granted; asking again is useless for N milliseconds
  *
- *   HOTWARM REPORT lists the names of lease_is_backed as leases_backed, and those
- *   of lease_is_denied as leases_denied.
+ *   HOTWARM REPORT lists the names of lease_is_backed as leases_backed, and again as lease_holders
+ *   in the form NAME=NODE_ID. Those of lease_is_denied are leases_denied.
  *
  *   The messages take lanes only. Corosync delivers nothing after a node's death, which is
  *   when they count.

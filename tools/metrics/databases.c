@@ -1,5 +1,8 @@
 #include "tools/metrics/databases.h"
 
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "agents/database/rules/health.h"
@@ -32,20 +35,45 @@ static bool is_denied(const struct group *holder, const char *node,
                lease);
 }
 
+enum backing { BACKS_NOBODY, BACKS_NODE, BACKS_OTHER };
+
+/* To whom the voters that have answered give the lease. An older one does not say, and is not counted. */
+static enum backing find_backing(const struct group *holder, const char *node,
+                                 const char *lease)
+{
+    const json_t *replica = tree_find(holder->tree, "members", "node", node);
+    enum backing backing = BACKS_NOBODY;
+    char word[PATH_MAX];
+
+    if (replica == NULL)
+        return backing;
+    snprintf(word, sizeof word, "%s=%" PRIu64, lease,
+             tree_get_number(replica, "id"));
+    TREE_EACH (report, holder->reports, NULL) {
+        if (lines_has_word(tree_get_text(report, "lease_holders"), word))
+            return BACKS_NODE;
+        if (tree_has(report, "lease_holders") &&
+            lines_has_word(tree_get_text(report, "leases_backed"), lease))
+            backing = BACKS_OTHER;
+    }
+    return backing;
+}
+
 /* After the loss of any node, Corosync delivers no reports for seconds, but a lease is still renewed. */
 static bool renews_lease(const struct group *holder,
                          const struct record *record, const char *node,
                          const char *lease)
 {
-    if (record->ending || strcmp(record->primary, node) != 0)
-        return false;
-    TREE_EACH (replica, holder->tree, "members") {
-        if (lines_has_word(
-                tree_get_text(group_report(holder, replica), "leases_backed"),
-                lease))
-            return true;
-    }
-    return false;
+    return !record->ending && strcmp(record->primary, node) == 0 &&
+           find_backing(holder, node, lease) == BACKS_NODE;
+}
+
+/* A successor has the lease before the record names it. */
+static bool has_lost_lease(const struct group *holder, const char *node,
+                           const char *lease)
+{
+    return is_denied(holder, node, lease) ||
+           find_backing(holder, node, lease) == BACKS_OTHER;
 }
 
 static void add_states(const struct search *search, const struct group *group,
@@ -62,7 +90,8 @@ static void add_states(const struct search *search, const struct group *group,
         health_parse(lost ? "" : reports_text(reply, member_at, REPORTS_HEALTH),
                      &health);
         bool serves = health.state == HEALTH_PRIMARY &&
-                      strcmp(record->primary, node) == 0;
+                      record_is_primary(record, node) &&
+                      !(record->ending && *record_successor(record) != '\0');
         tree_string(member, "health", health_state_name(health.state));
         tree_string(member, "role", serves ? "promoted" : "unpromoted");
         bool well = *reports_text(reply, member_at, REPORTS_STALL) == '\0';
@@ -72,7 +101,7 @@ static void add_states(const struct search *search, const struct group *group,
                health.reason.code != HEALTH_UNACKNOWLEDGED &&
                health.reason.code != HEALTH_UNFOLLOWED;
         if (serves && record_is_leased(record))
-            well = well && !is_denied(search->holder, node, group->name);
+            well = well && !has_lost_lease(search->holder, node, group->name);
         tree_flag(member, "serves", well && serves);
         tree_flag(member, "sound", well && health_replicates(&health, record));
     }

@@ -5,8 +5,8 @@
 
 #define RECORD "format 1\nterm 1\nprimary a\nnode a 1 - -\n"
 
-/* The primary reports that it is well, and its replica that it is denied those leases. */
-static bool is_serving(const char *text, const char *denied)
+/* The primary reports that it is well, and one replica has answered. Takes over its `report`. */
+static bool serves_by(const char *text, json_t *report)
 {
     char health[] = "state primary\nterm 1\npromoted 1\nfitness 2\n";
     redisReply none = {.type = REDIS_REPLY_NIL},
@@ -14,9 +14,10 @@ static bool is_serving(const char *text, const char *denied)
     redisReply *values[] = {&none, &well};
     const redisReply reply = {
         .type = REDIS_REPLY_ARRAY, .elements = 2, .element = values};
-    struct group holder = {
-        .tree = json_pack("{s[{sssi}]}", "members", "node", "a", "id", 1),
-        .reports = json_pack("[{siss}]", "node", 1, "leases_denied", denied)};
+    struct group holder = {.tree =
+                               json_pack("{s[{sssi}{sssi}]}", "members", "node",
+                                         "a", "id", 1, "node", "b", "id", 2),
+                           .reports = json_pack("[o]", report)};
     struct group group = {.name = "db",
                           .details = json_object(),
                           .tree =
@@ -32,6 +33,36 @@ static bool is_serving(const char *text, const char *denied)
     return serving;
 }
 
+static bool is_serving(const char *text, const char *denied)
+{
+    return serves_by(text,
+                     json_pack("{siss}", "node", 1, "leases_denied", denied));
+}
+
+static bool serves_with_holder(int voter, const char *holders)
+{
+    return serves_by(RECORD "\nleased 1\n",
+                     json_pack("{sissss}", "node", voter, "leases_backed",
+                               "db db2 ", "lease_holders", holders));
+}
+
+static void the_lease_of_a_successor_is_not_the_primarys(void **state)
+{
+    (void)state;
+    for (int voter = 1; voter <= 2; voter++) {
+        assert_true(serves_with_holder(voter, "db=1 db2=2 "));
+        assert_false(serves_with_holder(voter, "db=2 db2=1 "));
+    }
+}
+
+static void a_primary_that_the_record_has_closed_does_not_serve(void **state)
+{
+    (void)state;
+    assert_false(
+        is_serving("format 1\nterm 1\nprimary a\nnode a 1 closed -\n", ""));
+    assert_false(is_serving(RECORD "ending 1\n\nahead 2 b\n", ""));
+}
+
 static void a_primary_without_its_lease_does_not_serve(void **state)
 {
     (void)state;
@@ -44,6 +75,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_primary_without_its_lease_does_not_serve),
+        cmocka_unit_test(the_lease_of_a_successor_is_not_the_primarys),
+        cmocka_unit_test(a_primary_that_the_record_has_closed_does_not_serve),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
