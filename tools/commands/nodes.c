@@ -105,6 +105,51 @@ static uint64_t place(const struct plan *plan, const json_t *resource,
     return count;
 }
 
+/* Turning it on is left to the administrator, who may have chosen failover=fenced. */
+static void plan_failover(const struct plan *plan, const json_t *database,
+                          uint64_t voters, uint64_t servers)
+{
+    const char *name = tree_get_text(database, "name");
+    const json_t *group = cluster_group(
+        plan->cluster, cluster_parameter(database, "replica_group"));
+
+    if (fast_is_set(database) && voters < 3)
+        set(plan, "parameters", name, "failover", "fenced");
+    if (fast_is_set(database) ||
+        fast_obstacle(database, group, voters, servers) != NULL)
+        return;
+    json_t *advice =
+        findings_add(plan->result, SETUP_ADVISE_PARAMETER, name, name);
+
+    tree_text(advice, "text", "Fast failover is off. %s",
+              tree_get_text(advice, "text"));
+}
+
+/* The node that has left may have been the only standby without a mark. */
+static void check_marks(const struct plan *plan, const json_t *database)
+{
+    const char *name = tree_get_text(database, "name");
+    size_t standbys = 0, marked = 0;
+
+    TREE_EACH (item, plan->cluster, "nodes") {
+        const char *node = tree_get_text(item, "name");
+
+        if (tree_is(item, "name", plan->witness) ||
+            is_excluded(plan, database, node) ||
+            cluster_serves(plan->cluster, database, node))
+            continue;
+        standbys++;
+        marked +=
+            node_list_has(cluster_parameter(database, "delayed"), node) ||
+            node_list_has(cluster_parameter(database, "nofailover"), node);
+    }
+    if (standbys > 0 && marked == standbys)
+        findings_add(plan->result, DOCTOR_NO_REDUNDANCY, name,
+                     "No standby can take over, because the parameters "
+                     "delayed and nofailover name them all.",
+                     name);
+}
+
 static void plan_database(const struct plan *plan, const json_t *database,
                           uint64_t voters)
 {
@@ -126,8 +171,8 @@ static void plan_database(const struct plan *plan, const json_t *database,
         findings_add(plan->result, NODES_TOO_FEW, name, name,
                      servers > 1 ? RULES_NUMBER(servers - 1)
                                  : "1 sync_strict=false");
-    if (fast_is_set(database) && voters < 3)
-        set(plan, "parameters", name, "failover", "fenced");
+    plan_failover(plan, database, voters, servers);
+    check_marks(plan, database);
     TREE_EACH (other, plan->cluster, "resources") {
         if ((tree_is(other, "agent", "vip") &&
              cluster_anchor(plan->cluster, other) == database) ||
@@ -246,6 +291,7 @@ static void print_plan(const json_t *result)
         text_paragraph(
             TEXT_PLAIN, "  ", "%s: %s=%s", tree_get_text(change, "resource"),
             tree_get_text(change, "name"), tree_get_text(change, "value"));
+    findings_print(result, leads);
     fflush(stdout);
 }
 
