@@ -155,6 +155,38 @@ static void find_target(struct drill *drill, const struct group *group)
     json_decref(found);
 }
 
+/* The defects that leave the state ok, although a failover then costs something. */
+static void warn_of_defects(struct drill *drill, const struct group *group)
+{
+    static const struct {
+        const char *codes, *cost;
+    } costs[] = {
+        {"slot-risk", "may lose replication slots"},
+        {"mysql-table-engine",
+         "may lose rows in tables of MEMORY, MyISAM, CSV or ARCHIVE"},
+        {"mysql-other-source", "will stop replicating from another server"},
+        {"pgsql-durability mysql-durability",
+         "has settings with which a crash can lose writes"},
+        {"redis-scripts-missing", "will lose scripts that clients have loaded"},
+        {"pgsql-setting-differs mysql-setting-differs redis-setting-differs",
+         "may have other settings afterwards"},
+        {"pgsql-hba-differs firewall-differs certificate-issuer",
+         "may refuse some clients afterwards"}};
+
+    for (size_t i = 0; i < sizeof costs / sizeof costs[0]; i++) {
+        bool found = false;
+
+        TREE_EACH (member, group->tree, "members") {
+            TREE_EACH (defect, member, "defects")
+                found |= lines_has_word(costs[i].codes,
+                                        tree_get_text(defect, "code"));
+        }
+        if (found)
+            WARN("%s %s; see hotwarm status %s.", group->name, costs[i].cost,
+                 group->name);
+    }
+}
+
 /* For a database that loses its server on that node, if it has one there. */
 static void survey_database(struct drill *drill, const struct group *group)
 {
@@ -183,6 +215,7 @@ static void survey_database(struct drill *drill, const struct group *group)
              group->name);
     if (tree_find(member, "defects", "code", "pgsql-unlogged-tables") != NULL)
         WARN("The unlogged tables of %s will be emptied.", group->name);
+    warn_of_defects(drill, group);
 }
 
 /* A fenced node takes all of its resources with it. */
@@ -466,6 +499,12 @@ static void print(const json_t *result)
                    "WRITES:acknowledged", "LOST:lost",
                    "REDUNDANT AFTER MS:redundant_ms", "OK AFTER MS:ok_ms");
     json_decref(table);
+    if (tree_has(result, "gap_ms") &&
+        tree_get_number(json_object_get(result, "failover"), "gap_ms") >
+            tree_get_number(result, "gap_ms"))
+        text_plain("The phases span more than the client's pause: they begin "
+                   "when the old primary was last heard, and end when the new "
+                   "one has reported.");
     if (tree_has(result, "errors"))
         text_plain("Errors through the pooler: %s.",
                    RULES_NUMBER(tree_get_number(result, "errors")));
