@@ -186,6 +186,22 @@ int store_open(struct store **out, const char *dir, struct core_boot *boot,
     return rc;
 }
 
+/* `found` is what the file "group" has. False: it can be the name of another group. */
+static bool say_if_damaged(const struct store *store, const struct buf *found,
+                           const char *group, char *error, size_t error_size)
+{
+    bool damaged = found->len == 0;
+
+    for (size_t i = 0; i < found->len; i++)
+        damaged |= found->data[i] <= ' ' || found->data[i] > '~';
+    if (damaged)
+        snprintf(error, error_size,
+                 "%s/group is damaged; if the directory is that of group '%s', "
+                 "delete this one file",
+                 store->path, group);
+    return damaged;
+}
+
 /* Data without the file "group" is of a daemon that did not write one yet. */
 int store_claim(const struct store *store, const struct core_boot *boot,
                 const char *group, char *error, size_t error_size)
@@ -201,9 +217,10 @@ int store_claim(const struct store *store, const struct core_boot *boot,
                memcmp(found.data, group, found.len) == 0) {
         goto out;
     } else if (rc == 0 && data) {
-        snprintf(error, error_size,
-                 "the state directory already holds data of group '%.*s'",
-                 (int)found.len, (const char *)found.data);
+        if (!say_if_damaged(store, &found, group, error, error_size))
+            snprintf(error, error_size,
+                     "the state directory already holds data of group '%.*s'",
+                     (int)found.len, (const char *)found.data);
         rc = EEXIST;
         goto out;
     }
@@ -227,8 +244,10 @@ int store_is_of(const struct store *store, const char *group, char *error,
 
     if (rc == 0 && (found.len != strlen(group) ||
                     memcmp(found.data, group, found.len) != 0)) {
-        snprintf(error, error_size, "%s belongs to group '%.*s', not to '%s'",
-                 store->path, (int)found.len, (const char *)found.data, group);
+        if (!say_if_damaged(store, &found, group, error, error_size))
+            snprintf(error, error_size,
+                     "%s belongs to group '%.*s', not to '%s'", store->path,
+                     (int)found.len, (const char *)found.data, group);
         rc = EEXIST;
     } else if (rc != 0 && rc != ENOENT) {
         snprintf(error, error_size, "%s/group: %s", store->path, strerror(rc));

@@ -61,11 +61,15 @@ static void say_runs(const struct replica *replica, int dir)
         pid[got > 0 ? strspn(pid, "0123456789") : 0] = '\0';
         close(fd);
     }
-    command_error("the replica of group '%s' is running and holds the lock of "
-                  "%s%s%s; first disable the resource, so that the replica "
-                  "stops and does not start again",
-                  call->group, call->state_dir,
-                  pid[0] != '\0' ? ": process " : "", pid);
+    /* The other replicas, and the databases that need them, go on serving during a reset. */
+    command_error(
+        "the replica of group '%s' is running and holds the lock of %s%s%s; %s",
+        call->group, call->state_dir, pid[0] != '\0' ? ": process " : "", pid,
+        strcmp(call->command->name, "reset") == 0
+            ? "first stop it on this node only: pcs node standby --wait. To "
+              "disable the resource would stop all replicas"
+            : "first disable the resource, so that the replica stops and does "
+              "not start again");
 }
 
 /* True, after an error: the name is that of another kind of resource. */
