@@ -18,7 +18,7 @@
 #include "agents/database/pgsql/position.h"
 #include "agents/database/pgsql/rewind.h"
 #include "agents/database/pgsql/script.h"
-#include "agents/database/report/details.h"
+#include "agents/database/report/kept.h"
 #include "agents/database/site/link_protocol.h"
 #include "agents/database/support/copy_attempts.h"
 #include "agents/database/support/copy_job.h"
@@ -341,7 +341,7 @@ void pgsql_copy_describe_kept(const struct pgsql_paths *paths,
                  ocf_text(paths->ocf, PGSQL_PGDBA), paths->bin, path);
     else
         return;
-    details_add(details, "kept_command", command);
+    kept_describe(details, command);
 }
 
 /* As `shrink` of the script, which removes PG_VERSION first. */
