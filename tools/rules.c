@@ -1,5 +1,6 @@
 #include "tools/rules.h"
 
+#include <ctype.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -26,6 +27,20 @@ bool rules_match(const json_t *item, enum rule rule)
     return tree_is(item, "rule", rules[rule].name);
 }
 
+/* A node's name may come from the replica group, to which others can write. */
+static const char *word_for(const char *placeholder, const char *value)
+{
+    if (strncmp(placeholder, "<node>", strlen("<node>")) != 0 &&
+        strncmp(placeholder, "<primary>", strlen("<primary>")) != 0)
+        return value;
+    for (const char *at = value; *at != '\0'; at++) {
+        if (!isalnum((unsigned char)*at) &&
+            (at == value || strchr("._:-", *at) == NULL))
+            return "NODE";
+    }
+    return value;
+}
+
 /* `seen` has the placeholders found so far; a new one gets the next value. */
 static void fill(json_t *item, const char *key, const char *pattern,
                  const char *const *values, const char **seen)
@@ -41,8 +56,13 @@ static void fill(json_t *item, const char *key, const char *pattern,
             buf_free(&text);
             return;
         }
-        buf_printf(&text, "%.*s%s", (int)(open - pattern), pattern, values[i]);
+        buf_printf(&text, "%.*s%s", (int)(open - pattern), pattern,
+                   strcmp(key, "command") == 0 ? word_for(open, values[i])
+                                               : values[i]);
         pattern = open + len;
+        /* A value that was shortened ends the sentence itself. */
+        pattern += *pattern == '.' && text.len >= 3 &&
+                   memcmp(text.data + text.len - 3, "...", 3) == 0;
     }
     buf_printf(&text, "%s", pattern);
     tree_text(item, key, "%.*s", (int)text.len, (const char *)text.data);

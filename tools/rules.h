@@ -4,6 +4,7 @@
  *   Scripts depend on a rule's name, so it never changes. Several rows may share a name.
  *   A check supplies a string for each distinct <placeholder>, in order of first appearance
  *   in the text and then the command. A command that needs a NULL value is omitted.
+ *   In a command, a <node> or <primary> that is not a plain name becomes NODE.
  *   A command of apt has no placeholder, and becomes one of dnf on RHEL and Fedora.
  *
  * INVARIANTS (tests/tool/rules)

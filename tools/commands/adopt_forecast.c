@@ -6,6 +6,7 @@
 #include "agents/database/report/inventory.h"
 #include "lib/event.h"
 #include "lib/mem.h"
+#include "tools/facts/hearsay.h"
 #include "tools/output/findings.h"
 
 /* The inventories have the order of the result's members. */
@@ -178,12 +179,15 @@ bool adopt_forecast(const struct record_change *change)
 
     forecast.found = mem_calloc(forecast.count, sizeof *forecast.found);
     /* One that cannot be read counts as not examined. */
-    TREE_EACH (member, change->result, "members")
-        inventory_parse(record_store_text(GROUP_QUERY(
-                            change->store, "GET",
-                            GROUP_KEY(change->store, INVENTORY_KEY,
-                                      tree_get_text(member, "node")))),
-                        &forecast.found[member_at]);
+    TREE_EACH (member, change->result, "members") {
+        char *text = hearsay_copy(record_store_text(
+            GROUP_QUERY(change->store, "GET",
+                        GROUP_KEY(change->store, INVENTORY_KEY,
+                                  tree_get_text(member, "node")))));
+
+        inventory_parse(text, &forecast.found[member_at]);
+        free(text);
+    }
     named = find(&forecast, change->node);
     examined = named != NULL && named->at_ms != 0;
     if (examined)

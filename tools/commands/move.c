@@ -13,6 +13,7 @@
 #include "tools/commands/move_check.h"
 #include "tools/facts/database.h"
 #include "tools/facts/group.h"
+#include "tools/facts/hearsay.h"
 #include "tools/facts/idle.h"
 #include "tools/facts/run.h"
 #include "tools/output/report.h"
@@ -190,6 +191,7 @@ static bool release(void)
     snprintf(held.late_pooler, sizeof held.late_pooler, "%s",
              record_store_text(
                  GROUP_ASK(store, "GET", GROUP_KEY(store, MOVE_KEY, xpath))));
+    hearsay_filter(held.late_pooler, sizeof held.late_pooler);
     record_store_close(store);
     return gone;
 }

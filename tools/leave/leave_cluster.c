@@ -9,6 +9,7 @@
 #include "agents/database/handback/handback_order.h"
 #include "tools/facts/defects.h"
 #include "tools/facts/diagnose.h"
+#include "tools/facts/hearsay.h"
 #include "tools/facts/idle.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/reports.h"
@@ -70,11 +71,13 @@ static void take_order(struct leave *leave, const char *text)
 /* True: it has changed. */
 static bool read_answer(struct leave *leave, json_t *member)
 {
-    const char *text = record_store_text(
-        GROUP_QUERY(store_of(leave), "GET", ANSWER_KEY(leave, member)));
-    char account[64], state[16];
+    char text[4096], account[64], state[16];
     int len = 0;
 
+    snprintf(text, sizeof text, "%s",
+             record_store_text(GROUP_QUERY(store_of(leave), "GET",
+                                           ANSWER_KEY(leave, member))));
+    hearsay_filter(text, sizeof text);
     if (sscanf(text, "%63s %15s %n", account, state, &len) != 2 ||
         !tree_is(leave->result, "account", account) ||
         (tree_is(member, "state", state) &&
