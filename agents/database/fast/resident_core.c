@@ -650,11 +650,17 @@ static void on_ending(const struct turn *turn)
     want_step(turn);
 }
 
+/* The primary has served until it gave up the lease, which was before a renewal was overdue. */
 static void on_vacancy(const struct turn *turn)
 {
+    const uint64_t ms = turn->core->order.lease_ms;
+    uint64_t *heard_ms = &turn->core->lease.heard_ms;
+
     if (turn->core->state != RESIDENT_WATCHING ||
         turn->core->simulation.rank < 0)
         return;
+    if (*heard_ms != 0)
+        *heard_ms = earlier(turn->now_ms, *heard_ms + ms / RENEWALS + ms / 20);
     emit(turn, RESIDENT_HASTEN_PULSE, 0);
     turn->core->lease.due_ms = own_turn_ms(turn);
 }

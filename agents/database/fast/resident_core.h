@@ -116,7 +116,8 @@ struct resident_core {
     struct simulation simulation;
     struct {
         uint64_t due_ms, asked_ms, valid_until_ms;
-        uint64_t heard_ms; /* when the local voter last backed another node */
+        uint64_t
+            heard_ms; /* when another node last had the lease, by the local voter */
         struct resident_filter filter; /* before it was asked for */
     } lease;
     bool unfit;

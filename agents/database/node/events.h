@@ -12,7 +12,7 @@
  *
  *      cause        planned, server-failed, silent, node-lost
  *      stall        with silent: server, disk or link (STALL_KEY). Its beginning is the date
- *      lease        1: a standby won the lease. Without a stall, its last renewal is the date
+ *      lease        1: a standby won the lease. Without a stall, the date is its release, or last renewal
  *      old, seq     the last primary; the new term
  *      left_ms      its failure was noticed; of a lost node, only by the lease or the alert agent
  *      fenced_ms    only with the alert agent

@@ -555,6 +555,7 @@ static void a_standby_leaves_the_lease_to_better_candidates(void **state)
     assert_int_equal(effects.wake_ms, now_ms + 280 + 2 * (uint64_t)RANK_MS);
     tell(RESIDENT_ON_RENEWED);
     assert_string_equal(tell(RESIDENT_ON_VACANCY), "pulse");
+    assert_int_equal(core.lease.heard_ms, now_ms);
     assert_int_equal(effects.wake_ms, now_ms + 2 * (uint64_t)RANK_MS);
     assert_string_equal(tick_after(2 * (uint64_t)RANK_MS), "ask");
     assert_string_equal(answer(BACKED), "release end");
