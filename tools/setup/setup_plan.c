@@ -375,11 +375,13 @@ static void check_standbys(const struct plan *plan, const char *name)
     check_marks(plan, name, "delayed");
 }
 
+/* --fast also replaces failover=fenced, which hotwarm nodes sets for two nodes. */
 static bool is_addition(const struct plan *plan, const json_t *database,
                         const char *key)
 {
     return tree_has(plan->wish->additions, key) &&
-           !tree_has(json_object_get(database, "parameters"), key);
+           (!tree_has(json_object_get(database, "parameters"), key) ||
+            (strcmp(key, "failover") == 0 && !fast_is_set(database)));
 }
 
 /* A balancer would get the role of another database, and the lease's filter would block that port. */
