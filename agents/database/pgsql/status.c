@@ -175,7 +175,7 @@ void pgsql_status_lag(struct pgsql_conn *conn, struct tally_lags *lags)
 }
 
 /* Queries the statistics functions, because their views are much slower in a new backend.
- * pg_receivewal and subscribers do not count as ackers. While PGSQL_START_NOBODY is set,
+ * pg_receivewal and subscribers count neither as ackers nor as streams. While PGSQL_START_NOBODY is set,
  * every streaming WAL sender counts. */
 int pgsql_status_read(struct pgsql_session *session,
                       struct driver_status *status)
@@ -199,7 +199,9 @@ int pgsql_status_read(struct pgsql_session *session,
             "(strpos(current_setting('synchronous_standby_names'), "
             "'%s') > 0))) AS ackers, (SELECT count(*) "
             "FROM " PGSQL_SITE_LOCAL_SENDERS
-            " WHERE state = 'streaming') AS streams, "
+            " WHERE state = 'streaming' AND replay_lsn IS NOT NULL AND "
+            "(SELECT datid FROM pg_stat_get_activity(w.pid)) IS NULL) "
+            "AS streams, "
             "(SELECT 1000 * extract(epoch FROM clock_timestamp() - "
             "min(query_start)) FROM pg_stat_get_activity(NULL) WHERE "
             "wait_event = "
