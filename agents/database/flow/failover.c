@@ -10,13 +10,14 @@
 #include "agents/database/rules/needed.h"
 #include "agents/database/rules/node_list.h"
 #include "agents/database/rules/state.h"
+#include "lib/shorten.h"
 
 void failover_explain(struct failover *failover, const char *format, ...)
 {
     va_list list;
 
     va_start(list, format);
-    vsnprintf(failover->out.why, sizeof failover->out.why, format, list);
+    shorten_vformat(failover->out.why, sizeof failover->out.why, format, list);
     va_end(list);
 }
 

@@ -17,6 +17,7 @@
 #include "agents/database/support/process.h"
 #include "agents/database/support/run_dir.h"
 #include "lib/event.h"
+#include "lib/shorten.h"
 #include "lib/version.h"
 
 enum { FIELD_MAX = 400 };
@@ -25,10 +26,13 @@ enum { FIELD_MAX = 400 };
 
 static void add_field(struct buf *text, char separator, const char *value)
 {
+    struct buf field = {0};
+
+    buf_printf(&field, "%s", value);
     buf_u8(text, (uint8_t)separator);
-    for (size_t i = 0; i < FIELD_MAX && value[i] != '\0'; i++)
-        buf_u8(text,
-               iscntrl((unsigned char)value[i]) ? ' ' : (uint8_t)value[i]);
+    for (char *at = shorten(buf_text(&field), FIELD_MAX); *at != '\0'; at++)
+        buf_u8(text, iscntrl((unsigned char)*at) ? ' ' : (uint8_t)*at);
+    buf_free(&field);
 }
 
 void details_add(struct details *details, const char *name, const char *value)

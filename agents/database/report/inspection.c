@@ -10,6 +10,7 @@
 
 #include "lib/mem.h"
 #include "lib/ocf.h"
+#include "lib/shorten.h"
 
 /* The lines of a row's result. */
 enum list { DEFECTS, TRAITS, LACKS, LISTS };
@@ -191,7 +192,7 @@ __attribute__((format(printf, 2, 0))) static void add_line(struct buf *list,
 {
     char text[PRECONDITION_TEXT_BYTES];
 
-    vsnprintf(text, sizeof text, format, values);
+    shorten_vformat(text, sizeof text, format, values);
     for (char *at = text; *at != '\0'; at++) {
         if ((unsigned char)*at < ' ')
             *at = ' ';

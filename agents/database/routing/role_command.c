@@ -16,6 +16,7 @@
 #include "agents/database/support/process.h"
 #include "agents/database/support/run_dir.h"
 #include "lib/buf.h"
+#include "lib/shorten.h"
 
 enum { POLL_MS = 20, RETRY_MS = 200, GROUP_MS = 2000, KILL_MS = 1000 };
 
@@ -197,7 +198,9 @@ static void run(const struct ocf *ocf, const struct call *call,
     }
     launch_finish(&launch, ocf_now_ms() + KILL_MS);
     if (why->len > 0 && launch.len > 0)
-        buf_printf(why, ": %s", ocf_one_line(launch.line, OCF_REASON_MAX));
+        buf_printf(
+            why, ": %s",
+            ocf_one_line(shorten(launch.line, OCF_REASON_MAX), OCF_REASON_MAX));
 }
 
 static void call_once(const struct ocf *ocf, const struct call *call,

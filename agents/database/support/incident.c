@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "agents/database/support/run_dir.h"
+#include "lib/shorten.h"
 
 static const char NOTED[] = "incidents", LOADED[] = "incidents.loaded",
                   SERVING[] = "serving", BLOCKED[] = "blocked";
@@ -30,7 +31,7 @@ void incident_note(const struct ocf *ocf, enum event_kind kind,
     va_list list;
 
     va_start(list, format);
-    vsnprintf(text, sizeof text, format, list);
+    shorten_vformat(text, sizeof text, format, list);
     va_end(list);
     event_make(&event, kind, "%s", text);
     keep(ocf, &event);

@@ -3,13 +3,14 @@
 #include <stdarg.h>
 
 #include "agents/database/driver.h"
+#include "lib/shorten.h"
 
 int database_trouble(const struct database *database, const char *format, ...)
 {
     va_list list;
 
     va_start(list, format);
-    vsnprintf(database->trouble, DRIVER_TROUBLE_BYTES, format, list);
+    shorten_vformat(database->trouble, DRIVER_TROUBLE_BYTES, format, list);
     va_end(list);
     return EBUSY;
 }
