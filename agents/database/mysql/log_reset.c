@@ -29,7 +29,7 @@ static bool succeeds(struct mysql_conn *conn, const char *file, int error)
 
     if (error == 0)
         return true;
-    snprintf(text, sizeof text, "%s: %s", file, strerror(error));
+    snprintf(text, sizeof text, "%.400s: %s", file, strerror(error));
     mysql_conn_set_error(conn, text);
     return false;
 }
@@ -104,23 +104,70 @@ static bool exec_without_replicas(struct mysql_conn *conn,
     return false;
 }
 
+/* The newest log's path without its number, and that number. 0: see mysql_conn_error. */
+static unsigned long find_newest(struct mysql_conn *conn,
+                                 char base[MYSQL_PATH_BYTES])
+{
+    struct argv files = {0};
+    unsigned long number = 0;
+
+    if (mysql_log_files_list(conn, &files)) {
+        snprintf(base, MYSQL_PATH_BYTES, "%s", files.words[files.count - 1]);
+        char *dot = strrchr(base, '.');
+
+        if (dot != NULL) {
+            *dot = '\0';
+            number = strtoul(dot + 1, NULL, 10);
+        }
+        succeeds(conn, base, number == 0 ? EINVAL : 0);
+    }
+    argv_free(&files);
+    return number;
+}
+
 static bool empty_log(struct mysql_conn *conn)
 {
+    char base[MYSQL_PATH_BYTES], next[24];
+    const unsigned long newest = find_newest(conn, base);
+
+    if (newest == 0)
+        return false;
+    snprintf(next, sizeof next, "%lu", newest + 1);
     if (mysql_conn_is_mariadb(conn))
-        return exec_without_replicas(conn, "RESET MASTER", "");
-    return mysql_conn_exec(conn, "RESET BINARY LOGS AND GTIDS") ||
+        return exec_without_replicas(conn, "RESET MASTER TO ", next);
+    return mysql_conn_exec(conn, "RESET BINARY LOGS AND GTIDS TO %s", next) ||
            (mysql_conn_errno(conn) == PARSE_ERROR &&
-            mysql_conn_exec(conn, "RESET MASTER"));
+            mysql_conn_exec(conn, "RESET MASTER TO %s", next));
+}
+
+/* MariaDB resets the log again for this, and continues after the highest number in its directory. An empty
+ * file supplies that meanwhile, with more zeros than a log's name has. */
+static bool set_state(const struct ocf *ocf, struct mysql_conn *conn,
+                      const char *quoted)
+{
+    char base[MYSQL_PATH_BYTES], name[MYSQL_PATH_BYTES + 32];
+    const unsigned long newest = find_newest(conn, base);
+
+    if (newest == 0 || !mysql_dialect_state(conn))
+        return false;
+    snprintf(name, sizeof name, "%s.%012lu", basename(base), newest - 1);
+    base[basename(base) - base] = '\0';
+    const struct smallfile_dir logs = mysql_user_dir(ocf, base);
+    const bool done =
+        *mysql_conn_text(conn, "all_gtids") != '\0' ||
+        (succeeds(conn, name, smallfile_write(&logs, name, "")) &&
+         exec_without_replicas(conn, "SET GLOBAL gtid_binlog_state=", quoted));
+
+    smallfile_remove(&logs, name);
+    return done;
 }
 
 /* Changes no GTID if the log was not emptied, or has them already. */
-static bool set_gtids(struct mysql_conn *conn, const char *quoted)
+static bool set_gtids(const struct ocf *ocf, struct mysql_conn *conn,
+                      const char *quoted)
 {
     if (mysql_conn_is_mariadb(conn))
-        return mysql_dialect_state(conn) &&
-               (*mysql_conn_text(conn, "all_gtids") != '\0' ||
-                exec_without_replicas(conn,
-                                      "SET GLOBAL gtid_binlog_state=", quoted));
+        return set_state(ocf, conn, quoted);
     return mysql_conn_exec(conn,
                            "SET GLOBAL gtid_purged=CONCAT('+', "
                            "GTID_SUBTRACT(%s, @@GLOBAL.gtid_executed))",
@@ -145,7 +192,7 @@ bool mysql_log_reset_finish(const struct ocf *ocf, struct mysql_conn *conn)
 
     gtids = mem_calloc(1, MYSQL_GTID_SET_BYTES);
     done = smallfile_read(&data, GTIDS, gtids, MYSQL_GTID_SET_BYTES)
-               ? set_gtids(conn, mysql_conn_quote(conn, gtids))
+               ? set_gtids(ocf, conn, mysql_conn_quote(conn, gtids))
                : succeeds(conn, GTIDS, EIO);
     free(gtids);
     /* Otherwise all GTIDs would count as an import. */

@@ -4,7 +4,8 @@
  *   Neither server has another way to forget a GTID. It takes two statements, between which the
  *   server has no GTIDs at all. So DATADIR/hotwarm.gtids has them meanwhile.
  *
- *   The old logs get second names, hotwarm.before-reset.NAME, which replace those of the last reset.
+ *   The old logs get second names, hotwarm.before-reset.NAME, which replace those of the last reset. The
+ *   new log continues their numbers, so that a job that copies logs neither overwrites nor skips one.
  *
  *   False means an error: see mysql_conn_error.
  *
