@@ -60,6 +60,16 @@ static bool has_schemas(const struct ocf *ocf, struct mysql_conn *conn)
 
 bool mysql_adoption_is_empty(const struct ocf *ocf, struct mysql_conn *conn)
 {
+    /* MariaDB's information_schema needs a temporary file for these. */
+    const char *programs =
+        mysql_conn_is_mariadb(conn)
+            ? "(SELECT COUNT(*) FROM mysql.proc WHERE db<>'sys' AND name NOT "
+              "LIKE '%GeometryColumn') + (SELECT COUNT(*) FROM mysql.event)"
+            : "(SELECT COUNT(*) FROM information_schema.routines WHERE "
+              "routine_schema<>'sys' AND routine_name NOT LIKE "
+              "'%GeometryColumn') + "
+              "(SELECT COUNT(*) FROM information_schema.events)";
+
     return !has_schemas(ocf, conn) &&
            mysql_conn_exec(
                conn,
@@ -72,12 +82,9 @@ bool mysql_adoption_is_empty(const struct ocf *ocf, struct mysql_conn *conn)
                "table_schema='test') + "
                "(SELECT COUNT(*) FROM information_schema.tables WHERE "
                "table_schema='mysql' AND table_name NOT REGEXP '%s') + "
-               "(SELECT COUNT(*) FROM information_schema.routines WHERE "
-               "routine_schema<>'sys' AND routine_name NOT LIKE "
-               "'%%GeometryColumn') + "
-               "(SELECT COUNT(*) FROM information_schema.events) AS n",
+               "%s AS n",
                mysql_account_user(ocf, conn),
-               mysql_account_clone_user(ocf, conn), SYSTEM_TABLES) &&
+               mysql_account_clone_user(ocf, conn), SYSTEM_TABLES, programs) &&
            mysql_conn_number(conn, "n") == 0;
 }
 

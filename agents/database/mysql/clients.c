@@ -2,9 +2,8 @@
 
 #include <inttypes.h>
 #include <poll.h>
-#include <stdlib.h>
 
-#include "lib/mem.h"
+#include "lib/buf.h"
 #include "lib/ocf.h"
 
 enum { PAUSE_MS = 5, NO_SUCH_THREAD = 1094 };
@@ -16,28 +15,28 @@ enum { REFRESH_MS = 120 };
 static int kill_matching(struct mysql_conn *conn, const char *which,
                          uint64_t newest)
 {
-    uint64_t *ids;
-    int count = 0, rows;
+    struct buf found = {0};
 
     if (!mysql_conn_exec(
             conn,
-            "SELECT id, COUNT(*) OVER () AS n FROM "
-            "information_schema.processlist WHERE %s "
+            "SELECT id FROM information_schema.processlist WHERE %s "
             "AND id <> CONNECTION_ID() AND id <= %" PRIu64
             " ORDER BY IFNULL(state, '') LIKE 'Waiting for semi-sync ACK%%'",
             which, newest))
         return -1;
-    rows = (int)mysql_conn_number(conn, "n");
-    ids = mem_calloc((size_t)rows + 1, sizeof *ids);
-    for (; count < rows; mysql_conn_next(conn))
-        ids[count++] = mysql_conn_number(conn, "id");
+    for (; *mysql_conn_text(conn, "id") != '\0'; mysql_conn_next(conn))
+        buf_bytes(&found, &(uint64_t){mysql_conn_number(conn, "id")},
+                  sizeof(uint64_t));
+    const uint64_t *ids = (const void *)found.data;
+    int count = (int)(found.len / sizeof *ids);
+
     for (int i = 0; i < count; i++) {
         /* A client that is missed could be told that its write committed. */
         if (!mysql_conn_exec(conn, "KILL CONNECTION %" PRIu64, ids[i]) &&
             mysql_conn_errno(conn) != NO_SUCH_THREAD)
             count = -1;
     }
-    free(ids);
+    buf_free(&found);
     return count;
 }
 

@@ -18,6 +18,7 @@
 #include "agents/common/as_user.h"
 #include "agents/common/library.h"
 #include "agents/database/support/budget.h"
+#include "lib/buf.h"
 #include "lib/mem.h"
 
 /* The functions of libmariadb that are used. */
@@ -59,6 +60,7 @@ struct mysql_conn {
     MYSQL_ROW row;
     uint64_t deadline_ms;
     unsigned error;
+    bool lacks_tmpdir; /* the process list could not be read as a table */
     char text[MYSQL_ERROR_BYTES];
 };
 
@@ -233,22 +235,12 @@ void mysql_conn_send(struct mysql_conn *conn, const char *statement)
     library.mysql_send_query(conn->mysql, statement, strlen(statement));
 }
 
-static bool send_statement(struct mysql_conn *conn, const char *format,
-                           va_list list)
+static bool run(struct mysql_conn *conn, const char *sql)
 {
-    char *sql = NULL;
-    int len = vasprintf(&sql, format, list), rc;
-
-    if (len < 0)
-        abort();
     free_result(conn);
     conn->error = 0;
     deadline = conn->deadline_ms;
-    rc = library.mysql_real_query(conn->mysql, sql, (unsigned long)len);
-    /* The statement may contain a password. */
-    explicit_bzero(sql, (size_t)len);
-    free(sql);
-    if (rc == 0) {
+    if (library.mysql_real_query(conn->mysql, sql, strlen(sql)) == 0) {
         conn->result = library.mysql_store_result(conn->mysql);
         mysql_conn_next(conn);
         if (conn->result != NULL || library.mysql_field_count(conn->mysql) == 0)
@@ -257,6 +249,87 @@ static bool send_statement(struct mysql_conn *conn, const char *format,
     conn->error = library.mysql_errno(conn->mysql);
     snprintf(conn->text, sizeof conn->text, "%s", error_text(conn));
     return false;
+}
+
+/* --- the process list without a temporary file --- */
+
+#define SCHEMA "information_schema."
+static const char PROCESS_LIST[] = SCHEMA "processlist";
+
+/* A longer column would need a file again. The statements of clients may have any bytes. */
+static void add_literal(struct mysql_conn *conn, const char *text, bool ascii,
+                        struct buf *sql)
+{
+    char cut[500], escaped[2 * sizeof cut];
+
+    if (text == NULL) {
+        buf_printf(sql, ",NULL");
+        return;
+    }
+    snprintf(cut, sizeof cut, "%s", text);
+    for (char *at = cut; ascii && *at != '\0'; at++) {
+        if ((unsigned char)*at > 127)
+            *at = '?';
+    }
+    library.mysql_real_escape_string(conn->mysql, escaped, cut, strlen(cut));
+    buf_printf(sql, ",'%s'", escaped);
+}
+
+static bool run_on_shown_list(struct mysql_conn *conn, char *query)
+{
+    enum { ID, USER, HOST, DB, COMMAND, TIME, STATE, INFO };
+    static const int texts[] = {USER, HOST, DB, COMMAND, STATE, INFO};
+    struct buf sql = {0};
+
+    if (!run(conn, "SHOW FULL PROCESSLIST"))
+        return false;
+    buf_printf(&sql, "WITH processlist (id, time, time_ms, user, host, db, "
+                     "command, state, info) AS (VALUES ");
+    while (conn->row != NULL) {
+        const char *time = conn->row[TIME] != NULL ? conn->row[TIME] : "0";
+
+        buf_printf(&sql, "(%s,%s,%s000", conn->row[ID], time, time);
+        for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
+            add_literal(conn, conn->row[texts[i]], texts[i] == INFO, &sql);
+        buf_printf(&sql, ")%s", mysql_conn_next(conn) ? "," : "");
+    }
+    for (char *at = query; (at = strstr(at, PROCESS_LIST)) != NULL;)
+        memset(at, ' ', strlen(SCHEMA));
+    buf_printf(&sql, ") %s", query);
+    conn->lacks_tmpdir = run(conn, buf_text(&sql));
+    buf_free(&sql);
+    return conn->lacks_tmpdir;
+}
+
+/* A directory that is full, missing or read-only has an error number of its own. */
+static bool run_on_list(struct mysql_conn *conn, char *query)
+{
+    if (conn->lacks_tmpdir)
+        return run_on_shown_list(conn, query);
+    return run(conn, query) ||
+           (mysql_conn_is_refusal(conn) && run_on_shown_list(conn, query));
+}
+
+/* --- statements --- */
+
+static bool send_statement(struct mysql_conn *conn, const char *format,
+                           va_list list)
+{
+    char *sql = NULL;
+    const int len = vasprintf(&sql, format, list);
+
+    if (len < 0)
+        abort();
+    const bool ok = strncmp(sql, "SELECT ", 7) == 0 &&
+                            strstr(sql, PROCESS_LIST) != NULL &&
+                            mysql_conn_is_mariadb(conn)
+                        ? run_on_list(conn, sql)
+                        : run(conn, sql);
+
+    /* The statement may contain a password. */
+    explicit_bzero(sql, (size_t)len);
+    free(sql);
+    return ok;
 }
 
 bool mysql_conn_exec(struct mysql_conn *conn, const char *format, ...)

@@ -9,10 +9,14 @@
 
 enum { STATEMENT_BYTES = 2048, DISABLE_MS = 500 };
 
+/* MariaDB's information_schema.events needs a temporary file. */
+#define EVENTS                                                                 \
+    "/*M! (SELECT db AS event_schema, name AS event_name, definer, status, "   \
+    "modified AS last_altered, character_set_client, collation_connection "    \
+    "FROM mysql.event) */ /*!80000 information_schema.events */ AS events"
 #define SAME_EVENT                                                             \
     "db=CAST(event_schema AS BINARY) AND name=CAST(event_name AS BINARY)"
-#define JOINED                                                                 \
-    "information_schema.events LEFT JOIN mysql.hotwarm_events ON " SAME_EVENT
+#define JOINED EVENTS " LEFT JOIN mysql.hotwarm_events ON " SAME_EVENT
 /* The third status is SLAVESIDE_DISABLED, or REPLICA_SIDE_DISABLED. */
 #define DECIDED "status IN ('ENABLED','DISABLED')"
 #define CHANGED "UNIX_TIMESTAMP(last_altered)"
@@ -20,8 +24,8 @@ enum { STATEMENT_BYTES = 2048, DISABLE_MS = 500 };
 #define TO_ENABLE "NOT " DECIDED " AND enabled >= " CHANGED
 #define TO_DISABLE "status='ENABLED' AND enabled >= " CHANGED
 #define DROPPED                                                                \
-    "mysql.hotwarm_events WHERE NOT EXISTS (SELECT 1 FROM "                    \
-    "information_schema.events WHERE " SAME_EVENT ")"
+    "mysql.hotwarm_events WHERE NOT EXISTS (SELECT 1 FROM " EVENTS             \
+    " WHERE " SAME_EVENT ")"
 #define IDENTIFIER(text) "'`', REPLACE(" text ", '`', '``'), '`'"
 #define DEFINER_HOST "SUBSTRING_INDEX(definer, '@', -1)"
 #define DEFINER_USER                                                           \
@@ -33,7 +37,7 @@ static const char CREATE[] =
     "ENGINE=InnoDB";
 static const char FILL[] =
     "REPLACE INTO mysql.hotwarm_events SELECT event_schema, "
-    "event_name, " ENABLED " FROM information_schema.events WHERE " DECIDED;
+    "event_name, " ENABLED " FROM " EVENTS " WHERE " DECIDED;
 
 /* A standby must not run FILL on its own events. */
 static const char AS_ROWS[] =
@@ -41,8 +45,7 @@ static const char AS_ROWS[] =
 
 static bool has_events(struct mysql_conn *conn)
 {
-    return mysql_conn_count(
-               conn, "SELECT COUNT(*) FROM information_schema.events") > 0;
+    return mysql_conn_count(conn, "SELECT COUNT(*) FROM " EVENTS) > 0;
 }
 
 static bool has_list(struct mysql_conn *conn)
@@ -162,7 +165,7 @@ bool mysql_events_resume(const struct database *database,
         switch_listed(database->ocf, conn, true, database->deadline_ms);
         log_undecided(ocf, conn, JOINED " WHERE NOT enabled <=> 0 AND");
     } else {
-        log_undecided(ocf, conn, "information_schema.events WHERE");
+        log_undecided(ocf, conn, EVENTS " WHERE");
     }
     return !mysql_paths_has(ocf, MYSQL_IN_RUN, MYSQL_EVENTS_PAUSED) ||
            (mysql_conn_exec(conn, "SET GLOBAL event_scheduler=ON") &&

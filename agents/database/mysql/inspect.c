@@ -1,8 +1,12 @@
 #include "agents/database/mysql/inspect.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
 
 #include "agents/common/launch.h"
 #include "agents/database/mysql/accepted.h"
@@ -393,6 +397,47 @@ static bool check_outside(const struct check *check)
                "'/%.ibd' AND INSTR(path, @@datadir)<>1 LIMIT 3");
 }
 
+/* 0 or errno. */
+static int try_directory(const char *path)
+{
+    enum { LEAST_BYTES = 1 << 20 };
+    struct statvfs disk;
+
+    if (faccessat(AT_FDCWD, path, W_OK, AT_EACCESS) != 0 ||
+        statvfs(path, &disk) != 0)
+        return errno;
+    return (disk.f_blocks > 0 &&
+            (uint64_t)disk.f_bavail * disk.f_frsize < LEAST_BYTES) ||
+                   (disk.f_files > 0 && disk.f_favail == 0)
+               ? ENOSPC
+               : 0;
+}
+
+/* The server takes the directories of that list in turn. */
+static bool check_tmpdir(const struct check *check)
+{
+    char list[MYSQL_PATH_BYTES], *rest = list;
+    struct as_user user;
+
+    if (!mysql_conn_exec(check->conn, "SELECT @@tmpdir AS list"))
+        return false;
+    snprintf(list, sizeof list, "%s", mysql_conn_text(check->conn, "list"));
+    const bool known = mysql_user_begin(check->session->ocf, &user) == 0;
+
+    while (known && rest != NULL) {
+        const char *path = strsep(&rest, ":");
+        const int error = *path == '/' ? try_directory(path) : 0;
+
+        if (error != 0)
+            inspection_fail(check->inspection, check->row,
+                            "large transactions and sorts fail in the server's "
+                            "tmpdir %s: %s",
+                            path, strerror(error));
+    }
+    as_user_end(&user);
+    return known;
+}
+
 /* Those that hotwarm-mariadb-copy runs, as the donor or as the receiver. */
 static bool check_copy(const struct check *check)
 {
@@ -461,6 +506,7 @@ static const struct {
               {PRECONDITION_MYSQL_FORMAT, ANY, check_format},
               {PRECONDITION_MYSQL_EXPIRY, ANY, check_expiry},
               {PRECONDITION_MYSQL_DURABILITY, ANY, check_durability},
+              {PRECONDITION_MYSQL_TMPDIR, ANY, check_tmpdir},
               {PRECONDITION_MYSQL_SOURCE, WRITABLE, check_source},
               {PRECONDITION_MYSQL_COPY, MARIADB, check_copy},
               {PRECONDITION_CONNECTIONS, ANY, check_connections},

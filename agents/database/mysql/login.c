@@ -282,7 +282,12 @@ static struct mysql_conn *begin_session(struct mysql_conn *conn,
     if (conn == NULL ||
         (mysql_conn_exec(conn,
                          "SET SESSION sql_log_bin=0, sql_mode='', "
-                         "autocommit=1, lock_wait_timeout=3, %s=0",
+                         "autocommit=1, lock_wait_timeout=3, %s=0, "
+                         "sql_select_limit=~0, max_join_size=~0, "
+                         "sql_safe_updates=0, big_tables=0, "
+                         "tmp_table_size=1<<30, max_heap_table_size=1<<30, "
+                         "group_concat_max_len=1<<20, wait_timeout=28800, "
+                         "completion_type=0",
                          mysql_dialect_of(conn)->time_limit) &&
          mysql_conn_exec(conn, "SET SESSION TRANSACTION READ WRITE")))
         return conn;

@@ -18,6 +18,7 @@ static bool is_transient(uint64_t error, const char *text)
 {
     static const unsigned transient[] = {
         3,    20,   1021, 1026, 1114, /* a full disk */
+        12,                           /* MySQL: a missing tmpdir */
         1205, 1213,                   /* a lock */
         5,    1037, 1041, 1135,       /* no memory, or no thread */
         1053, 1317, 1927};            /* a shutdown, or KILL */
