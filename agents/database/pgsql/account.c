@@ -22,14 +22,24 @@ enum { LOCK_MS = 500, NAME_BYTES = 64, SECRET_BYTES = 65, TEXT_BYTES = 256 };
     "ROLE \"%s\" IS " QUOTE "hotwarm" QUOTE
 #define SQL_REFUSAL REFUSAL("''")
 
-/* What pg_rewind needs. A base backup reads the same files. Takes the name three times. */
+#define FILE_FUNCTIONS(QUOTE)                                                  \
+    QUOTE                                                                      \
+        "pg_catalog.pg_ls_dir(text, boolean, boolean)" QUOTE ", " QUOTE        \
+        "pg_catalog.pg_stat_file(text, boolean)" QUOTE ", " QUOTE              \
+        "pg_catalog.pg_read_binary_file(text)" QUOTE ", " QUOTE                \
+        "pg_catalog.pg_read_binary_file(text, bigint, bigint, boolean)" QUOTE
+#define FUNCTION_NAMES FILE_FUNCTIONS("'")
+#define FUNCTIONS FILE_FUNCTIONS("")
+
+/* What pg_rewind needs. A base backup reads the same files. A grant on functions fires event triggers, so it
+ * is made only once. Takes the name four times. */
 #define GRANTS                                                                 \
-    "GRANT CONNECT ON DATABASE postgres TO \"%s\"; GRANT EXECUTE ON FUNCTION " \
-    "pg_catalog.pg_ls_dir(text, boolean, boolean), "                           \
-    "pg_catalog.pg_stat_file(text, boolean), "                                 \
-    "pg_catalog.pg_read_binary_file(text), "                                   \
-    "pg_catalog.pg_read_binary_file(text, bigint, bigint, boolean) TO "        \
-    "\"%s\"; IF pg_catalog.to_regrole('pg_checkpoint') IS NOT NULL THEN "      \
+    "IF pg_catalog.current_database() = 'postgres' THEN "                      \
+    "GRANT CONNECT ON DATABASE postgres TO \"%s\"; IF EXISTS (SELECT FROM "    \
+    "pg_catalog.unnest(ARRAY[" FUNCTION_NAMES "]) f WHERE NOT "                \
+    "pg_catalog.has_function_privilege('%s', f, 'EXECUTE')) THEN "             \
+    "GRANT EXECUTE ON FUNCTION " FUNCTIONS " TO \"%s\"; END IF; END IF; "      \
+    "IF pg_catalog.to_regrole('pg_checkpoint') IS NOT NULL THEN "              \
     "GRANT pg_checkpoint TO \"%s\"; END IF; "
 
 /* Identifies the role's stored password. Takes the name. */
@@ -133,7 +143,9 @@ bool pgsql_account_change_role(const struct pgsql_paths *paths,
     char sql[PGSQL_ACCOUNT_SQL_BYTES];
     bool good = pgsql_account_statement(paths, sql) == OCF_SUCCESS &&
                 pgsql_conn_query(
-                    primary, "SET LOCAL lock_timeout = %u; %s; " SELECT_DIGEST,
+                    primary,
+                    "SET LOCAL lock_timeout = %u; SET LOCAL "
+                    "session_replication_role = replica; %s; " SELECT_DIGEST,
                     lock_ms, sql, ocf_text(paths->ocf, PGSQL_REPUSER));
 
     explicit_bzero(sql, sizeof sql);
@@ -195,7 +207,7 @@ int pgsql_account_statement(const struct pgsql_paths *paths,
                  "'infinity'; COMMENT ON ROLE "
                  "\"%s\" IS 'hotwarm'; " GRANTS "END $$\n",
                  role, is_inherited(paths, role), role, role, role, role, role,
-                 verifier, role, role, role, role);
+                 verifier, role, role, role, role, role);
     else
         ocf_reason(paths->ocf, "%s", why);
     explicit_bzero(secret, sizeof secret);

@@ -411,6 +411,7 @@ static struct pgsql_conn *attempt(const struct pgsql_paths *paths,
         "-c idle_session_timeout=0 -c exit_on_error=off "
         "-c standard_conforming_strings=on -c role=none "
         "-c lc_messages=C -c search_path=pg_catalog "
+        "-c jit=off -c max_parallel_workers_per_gather=0 "
         "-c default_transaction_read_only=off "
         "-c default_transaction_isolation=read\\ committed";
     char options[sizeof common + sizeof newer];
@@ -519,6 +520,17 @@ struct pgsql_conn *pgsql_conn_open(const struct pgsql_paths *paths,
         (struct target){.database = database, .deadline_ms = deadline_ms}, why);
 
     *refused = conn->refused;
+    /* It was dropped, or closed. A failover needs no particular database. */
+    if (strcmp(database, "postgres") == 0 &&
+        has_sqlstate(conn, "@(3D000|55000)")) {
+        char second[PGSQL_CONN_WHY_BYTES];
+
+        pgsql_conn_close(conn);
+        conn = reach(paths, directory, port,
+                     (struct target){.database = "template1",
+                                     .deadline_ms = deadline_ms},
+                     second);
+    }
     if (conn->error[0] == '\0')
         return conn;
     pgsql_conn_close(conn);

@@ -5,6 +5,7 @@
 #include "agents/database/pgsql/check_node.h"
 #include "agents/database/pgsql/check_pooler.h"
 #include "agents/database/pgsql/check_server.h"
+#include "agents/database/report/inspection.h"
 
 bool pgsql_inspect(void *context, struct inspection *inspection)
 {
@@ -16,6 +17,10 @@ bool pgsql_inspect(void *context, struct inspection *inspection)
     pgsql_check_watch(session, inspection);
     pgsql_check_node(session, inspection);
     pgsql_check_server(session, inspection);
+    if (PGSQL_CONN_HOLDS(session->conn, "current_database() <> 'postgres'"))
+        inspection_add(inspection, PRECONDITION_PGSQL_ACCOUNT,
+                       "the database postgres is missing or closed, and a "
+                       "rewind or a crash recovery needs it");
     pgsql_check_databases(session, inspection);
     pgsql_check_pooler(session, inspection);
     pgsql_conn_set_deadline(session->conn, session->database->deadline_ms);

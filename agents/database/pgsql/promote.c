@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <poll.h>
 #include <stdio.h>
+#include <syslog.h>
 
 #include "agents/database/pgsql/account.h"
 #include "agents/database/pgsql/copy.h"
@@ -19,6 +20,7 @@
 #include "agents/database/pgsql/start.h"
 
 enum { STANDBY_MS = 400, STANDBY_PAUSE_MS = 25, PAUSE_MS = 5 };
+enum { ROLE_LOCK_MS = 1000 };
 
 int pgsql_promote_take_over(void *context, const char *node)
 {
@@ -124,6 +126,24 @@ static void await_standby(struct pgsql_session *session)
         poll(NULL, 0, STANDBY_PAUSE_MS);
 }
 
+/* In data that an administrator copied, the role may be missing or have another password. A password policy
+ * or somebody's open transaction would refuse the change on any node, and the server already serves. */
+static int renew_role(struct pgsql_session *session)
+{
+    struct pgsql_conn *conn = session->conn;
+
+    if (pgsql_account_change_role(&session->paths, conn, ROLE_LOCK_MS))
+        return 0;
+    if (!pgsql_conn_refused(conn))
+        return *pgsql_conn_error(conn) == '\0' ||
+               pgsql_session_fail(session, "repuser");
+    ocf_log(session->ocf, LOG_WARNING, "cannot update the role of repuser: %s",
+            pgsql_conn_error(conn));
+    /* So the monitors try again. */
+    pgsql_paths_remove(&session->paths, PGSQL_FILE("key"));
+    return pgsql_account_refuse(&session->paths, conn);
+}
+
 static int make_writable(struct pgsql_session *session, uint64_t term)
 {
     int rc = pgsql_session_require_conn(session);
@@ -160,10 +180,8 @@ static int make_writable(struct pgsql_session *session, uint64_t term)
     if (!restarts)
         await_standby(session);
     pgsql_slots_mark_own(session);
-    /* In data that an administrator copied, the role may be missing or have another password. */
-    if (!pgsql_account_change_role(&session->paths, session->conn, 0))
-        return *pgsql_conn_error(session->conn) == '\0' ||
-               pgsql_session_fail(session, "repuser");
+    if (renew_role(session) != 0)
+        return 1;
     pgsql_slot_copies_store(session);
     pgsql_slots_list(session);
     return 0;

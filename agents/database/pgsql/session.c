@@ -369,6 +369,7 @@ bool pgsql_session_reload(struct pgsql_session *session)
 /* The defaults for clients must not fail a query: a standby refuses all serializable ones. */
 #define QUERY_OPTIONS                                                          \
     " -cstatement_timeout=0 -clock_timeout=0 -cidle_session_timeout=0 "        \
+    "-csearch_path=pg_catalog "                                                \
     "-cdefault_transaction_isolation=read\\\\ committed"
 
 /* Appends primary_conninfo_opt. Its host=%n overrides the earlier host, and is the name that
