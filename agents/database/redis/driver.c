@@ -127,8 +127,12 @@ static int close_primary(struct redis_session *redis)
 static int demote(void *context)
 {
     struct redis_session *redis = context;
+
+    /* A stop has other means, and must not cut off a standby. */
+    redis->insists = redis->database->purpose != DATABASE_TO_STOP;
     int rc = redis_observe_server(redis);
 
+    redis->insists = false;
     /* The donor is isolated too. A copy that each demote interrupted would never finish. */
     if (rc != 0 || redis_observe_is_mid_copy(redis))
         return rc;

@@ -15,10 +15,12 @@
 #include "agents/database/redis/param.h"
 #include "agents/database/redis/paths.h"
 #include "agents/database/support/budget.h"
+#include "agents/vip/connections.h"
 #include "lib/mem.h"
 #include "lib/secret.h"
 
 enum { LOADING_TIMEOUT_MS = 2000, PAUSE_MS = 100 };
+enum { ROOM_CLIENTS = 8 };
 
 /* A timeout then counts as LOADING: the server answers only between large chunks of its data. */
 static bool is_starting(const struct redis_session *redis)
@@ -204,9 +206,63 @@ bool redis_session_try_connect(struct redis_session *redis,
     return false;
 }
 
+struct crowd {
+    unsigned ports[2], count;
+    uint16_t clients[ROOM_CLIENTS];
+};
+
+static bool note_client(const struct peer *peer,
+                        struct connections_traffic traffic, void *data)
+{
+    struct crowd *crowd = data;
+
+    (void)traffic;
+    if (crowd->count < ROOM_CLIENTS && (peer->own_port == crowd->ports[0] ||
+                                        peer->own_port == crowd->ports[1]))
+        crowd->clients[crowd->count++] = peer->port;
+    return false;
+}
+
+/* Redis reserves no connection. Only sockets of its user are reset, because another program may have the
+ * same port at another address. */
+static void make_room(struct redis_session *redis)
+{
+    const struct database_kind *kind = ocf_kind(redis->ocf);
+    struct crowd crowd = {.count = 0};
+
+    kind->client_ports(redis, crowd.ports);
+    connections_end_chosen(NULL, note_client, &crowd, &(unsigned){0});
+    for (unsigned i = 0; i < crowd.count; i++)
+        connections_abort(redis->config.uid, NULL, crowd.clients[i], true);
+    if (crowd.count > 0)
+        ocf_log(redis->ocf, LOG_WARNING,
+                "the server is at maxclients, and has to change its role: "
+                "resetting %u connections",
+                crowd.count);
+}
+
+/* The server refuses that if the script has written. */
+static void end_script(struct redis_session *redis)
+{
+    char why[REDIS_WHY_BYTES];
+    struct redis_conn *conn = redis_session_open(
+        redis,
+        (struct redis_limits){.deadline_ms = redis->database->deadline_ms},
+        why);
+
+    if (conn != NULL && redis_account_log_in(conn, &redis->logins, false) &&
+        (REDIS_COMMAND(conn, "SCRIPT", "KILL") ||
+         REDIS_COMMAND(conn, "FUNCTION", "KILL")))
+        ocf_log(redis->ocf, LOG_WARNING,
+                "a long script that has not written was ended, because the "
+                "server has to change its role");
+    redis_conn_close(conn);
+}
+
 int redis_session_connect(struct redis_session *redis)
 {
     char why[REDIS_WHY_BYTES] = "";
+    bool remedied = false;
 
     /* A script usually ends soon, and clients disconnect. */
     while (!redis_session_try_connect(redis, why)) {
@@ -215,7 +271,14 @@ int redis_session_connect(struct redis_session *redis)
             ocf_now_ms() + PAUSE_MS >= redis->database->progress_ms)
             return report_failure(redis, redis->failure,
                                   "cannot query the server", why);
-        poll(NULL, 0, PAUSE_MS);
+        /* The attempt after a remedy follows at once, before clients connect again. */
+        remedied = redis->insists && !remedied;
+        if (!remedied)
+            poll(NULL, 0, PAUSE_MS);
+        else if (redis->failure == REDIS_SCRIPT)
+            end_script(redis);
+        else
+            make_room(redis);
     }
     if (is_starting(redis))
         smallfile_remove(&redis->run_dir, REDIS_FILE_LOADING);

@@ -38,6 +38,7 @@ struct redis_session {
     struct redis_info info;
     uint64_t min_replicas; /* min-replicas-to-write */
     bool found_gap;        /* during this action */
+    bool insists;          /* on a connection: redis_session_connect */
     bool history_loaded;
     int history_error; /* errno of its last write to the data directory */
     struct redis_history history;
@@ -77,7 +78,8 @@ struct redis_conn *redis_session_open(const struct redis_session *redis,
 bool redis_session_try_connect(struct redis_session *redis,
                                char why[REDIS_WHY_BYTES]);
 
-/* The same, but retries until progress_ms while the server is BUSY or at maxclients. */
+/* The same, but retries until progress_ms while the server is BUSY or at maxclients. With `insists`, it
+ * meanwhile ends a script that has not written, or resets a few connections of clients. */
 int redis_session_connect(struct redis_session *redis);
 
 #define REDIS_SERVE_STALE "replica-serve-stale-data"
