@@ -79,6 +79,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/support/last_error.c agents/database/support/last_error.h \
 	agents/database/support/old_data.c agents/database/support/old_data.h \
 	agents/database/support/order_step.c agents/database/support/order_step.h \
+	agents/database/support/setback.c agents/database/support/setback.h \
 	agents/database/support/smallfile.c agents/database/support/smallfile.h \
 	agents/database/support/startup.c agents/database/support/startup.h \
 	agents/database/support/cluster_secret.c agents/database/support/cluster_secret.h \

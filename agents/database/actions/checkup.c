@@ -20,6 +20,7 @@
 #include "agents/database/report/pulse.h"
 #include "agents/database/site/link_secret.h"
 #include "agents/database/support/run_dir.h"
+#include "agents/database/support/setback.h"
 
 enum { CHECKUP_MS = 3000, ENOUGH_MB = 10 * 1024, SPACE_PERCENT = 5 };
 
@@ -69,6 +70,18 @@ static void check_site_secret(const struct ocf *ocf,
     if (link_secret_has_blank(path))
         inspection_fail(inspection, PRECONDITION_SITE_SECRET, LINK_SECRET_BLANK,
                         path);
+}
+
+static void check_promotion(const struct ocf *ocf,
+                            struct inspection *inspection)
+{
+    struct setback setback;
+
+    inspection_checked(inspection, PRECONDITION_PROMOTION);
+    if (setback_pauses(ocf, &setback))
+        inspection_fail(inspection, PRECONDITION_PROMOTION,
+                        "it has failed as the primary %u times in a row: %s",
+                        setback.failures, setback.cause);
 }
 
 static void check_disk(struct inspection *inspection, const char *path,
@@ -130,6 +143,7 @@ static void inspect(const struct action *action, struct inspection *inspection)
         check_site_secret(action->ocf, inspection);
     if (inspection_is_due(inspection, PRECONDITION_DISK_SPACE))
         check_disks(action, inspection);
+    check_promotion(action->ocf, inspection);
     ports_inspect(action, inspection);
     const bool complete =
         failover->driver->inspect == NULL ||

@@ -30,6 +30,7 @@
 #include "agents/database/rules/precondition.h"
 #include "agents/database/site/link.h"
 #include "agents/database/support/incident.h"
+#include "agents/database/support/setback.h"
 #include "agents/database/support/startup.h"
 
 enum {
@@ -429,6 +430,10 @@ static enum failover_result monitor_primary(struct action *action)
         begin_monitor(action, action->ocf);
         result = failover_monitor_primary(&action->failover);
     }
+    if (result == FAILOVER_FAILED)
+        setback_note(action->ocf);
+    else if (result == FAILOVER_DONE)
+        setback_forget(action->ocf);
     return role_publish(action, result, true);
 }
 
@@ -562,6 +567,8 @@ static int take_role(struct action *action, bool again)
                   action->failover.out.relays || action->failover.out.in_trial
                       ? ROLE_TAKEN
                       : ROLE_CONFIRMED);
+    if (result == FAILOVER_FAILED)
+        setback_note(ocf);
     events_note_promotion(action);
     return action_exit_code(action, role_publish(action, result, true));
 }

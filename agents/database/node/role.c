@@ -17,6 +17,7 @@
 #include "agents/database/support/incident.h"
 #include "agents/database/support/process.h"
 #include "agents/database/support/run_dir.h"
+#include "agents/database/support/setback.h"
 #include "lib/event.h"
 
 enum { WITHDRAW_MS = 2000 };
@@ -177,6 +178,9 @@ void role_publish_defects(struct action *action, bool primary)
             !primary &&
             node_list_has(action->failover.policy.nofailover, action->self);
     }
+    if (!primary && action->failover.out.successor != FAILOVER_THIS_NODE &&
+        setback_pauses(action->ocf, &(struct setback){.failures = 0}))
+        verdict.withholds = true;
     offer_score(action->ocf, verdict.withholds ? PROGRAM_NEVER
                              : serves_ahead(action) || is_preferred(action)
                                  ? PROGRAM_PREFERRED

@@ -38,6 +38,7 @@
  *   hand-back*        handback       the parameters for that worker; while it is being started
  *   serving           incident       a note: the primary's closing is still to be explained
  *   blocked           incident       a note: when the lease lapsed; until clients are admitted
+ *   setback           setback        a note: failures as the primary; until it serves
  *   copy-attempts     copy_attempts  failed copies; until the node replicates
  *   copy-reason       a driver       a note: how its source has refused it; likewise
  *   copy-cause        copy_cause     a note: why its data are replaced; until they are, or it replicates
