@@ -22,23 +22,19 @@ enum { LOCK_MS = 500, NAME_BYTES = 64, SECRET_BYTES = 65, TEXT_BYTES = 256 };
     "ROLE \"%s\" IS " QUOTE "hotwarm" QUOTE
 #define SQL_REFUSAL REFUSAL("''")
 
-#define FILE_FUNCTIONS(QUOTE)                                                  \
-    QUOTE                                                                      \
-        "pg_catalog.pg_ls_dir(text, boolean, boolean)" QUOTE ", " QUOTE        \
-        "pg_catalog.pg_stat_file(text, boolean)" QUOTE ", " QUOTE              \
-        "pg_catalog.pg_read_binary_file(text)" QUOTE ", " QUOTE                \
-        "pg_catalog.pg_read_binary_file(text, bigint, bigint, boolean)" QUOTE
-#define FUNCTION_NAMES FILE_FUNCTIONS("'")
-#define FUNCTIONS FILE_FUNCTIONS("")
-
 /* What pg_rewind needs. A base backup reads the same files. A grant on functions fires event triggers, so it
  * is made only once. Takes the name four times. */
 #define GRANTS                                                                 \
     "IF pg_catalog.current_database() = 'postgres' THEN "                      \
-    "GRANT CONNECT ON DATABASE postgres TO \"%s\"; IF EXISTS (SELECT FROM "    \
-    "pg_catalog.unnest(ARRAY[" FUNCTION_NAMES "]) f WHERE NOT "                \
-    "pg_catalog.has_function_privilege('%s', f, 'EXECUTE')) THEN "             \
-    "GRANT EXECUTE ON FUNCTION " FUNCTIONS " TO \"%s\"; END IF; END IF; "      \
+    "GRANT CONNECT ON DATABASE postgres TO \"%s\"; DECLARE f text; BEGIN "     \
+    "FOREACH f IN ARRAY ARRAY['pg_catalog.pg_ls_dir(text, boolean, "           \
+    "boolean)', "                                                              \
+    "'pg_catalog.pg_stat_file(text, boolean)', "                               \
+    "'pg_catalog.pg_read_binary_file(text)', "                                 \
+    "'pg_catalog.pg_read_binary_file(text, bigint, bigint, boolean)'] LOOP "   \
+    "IF NOT pg_catalog.has_function_privilege('%s', f, 'EXECUTE') THEN "       \
+    "EXECUTE 'GRANT EXECUTE ON FUNCTION ' || f || ' TO \"%s\"'; END IF; "      \
+    "END LOOP; END; END IF; "                                                  \
     "IF pg_catalog.to_regrole('pg_checkpoint') IS NOT NULL THEN "              \
     "GRANT pg_checkpoint TO \"%s\"; END IF; "
 
