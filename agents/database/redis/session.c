@@ -262,7 +262,7 @@ static void end_script(struct redis_session *redis)
 int redis_session_connect(struct redis_session *redis)
 {
     char why[REDIS_WHY_BYTES] = "";
-    bool remedied = false;
+    unsigned attempts = 0;
 
     /* A script usually ends soon, and clients disconnect. */
     while (!redis_session_try_connect(redis, why)) {
@@ -271,9 +271,9 @@ int redis_session_connect(struct redis_session *redis)
             ocf_now_ms() + PAUSE_MS >= redis->database->progress_ms)
             return report_failure(redis, redis->failure,
                                   "cannot query the server", why);
-        /* The attempt after a remedy follows at once, before clients connect again. */
-        remedied = redis->insists && !remedied;
-        if (!remedied)
+        /* The first failure may be that of an old connection. After a remedy, the next attempt has to
+         * precede the clients that connect again. */
+        if (!redis->insists || attempts++ % 2 == 0)
             poll(NULL, 0, PAUSE_MS);
         else if (redis->failure == REDIS_SCRIPT)
             end_script(redis);
