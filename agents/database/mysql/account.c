@@ -294,6 +294,19 @@ static bool define(struct mysql_conn *conn, const char *user, const char *host,
             mysql_dialect_of(conn)->set_hash(conn, user, host, password));
 }
 
+/* An init_connect that does more than set variables may need a privilege, or make a commit that waits for
+ * the very standby that connects. Returns what to append to a list of privileges, so that it does not run. */
+static const char *exemption(struct mysql_conn *conn)
+{
+    if (mysql_conn_count(
+            conn,
+            "SELECT LOWER(@@init_connect) NOT RLIKE "
+            "'^[[:space:]]*(set[[:space:]][^(;]*(;[[:space:]]*|$))*$'") == 0)
+        return "";
+    return mysql_conn_is_mariadb(conn) ? ", CONNECTION ADMIN"
+                                       : ", CONNECTION_ADMIN";
+}
+
 /* Defines the account for each node's addresses, with the wildcard _ for the first separator: the
  * account for the exact address is the one that locks a node out (lockout.h). If all are known, drops
  * the agent's accounts for other hosts. The one for any host is dropped only under the default name:
@@ -327,8 +340,8 @@ static bool define_all(const struct database *database, struct mysql_conn *conn,
             host = mysql_conn_quote(conn, address);
             buf_printf(&others, " AND host<>%s", host);
             ok = define(conn, user, host, password) &&
-                 mysql_conn_exec(conn, "GRANT %s ON *.* TO %s@%s", privileges,
-                                 user, host);
+                 mysql_conn_exec(conn, "GRANT %s%s ON *.* TO %s@%s", privileges,
+                                 exemption(conn), user, host);
         }
     }
     ok = ok && (!complete || mysql_account_drop(conn, buf_text(&others)));
@@ -367,10 +380,11 @@ static int admit_site(const struct ocf *ocf, struct mysql_conn *conn)
              define(conn, SITE_USER, SITE_HOST, password) &&
              mysql_conn_exec(
                  conn,
-                 "GRANT REPLICATION SLAVE, REPLICATION CLIENT%s%s ON *.* "
+                 "GRANT REPLICATION SLAVE, REPLICATION CLIENT%s%s%s ON *.* "
                  "TO " SITE_USER "@" SITE_HOST,
                  dialect->clone_grants != NULL ? ", " : "",
-                 dialect->clone_grants != NULL ? dialect->clone_grants : "");
+                 dialect->clone_grants != NULL ? dialect->clone_grants : "",
+                 exemption(conn));
         ok = mysql_dialect_exec(conn, dialect->lock) && ok;
     } else if (!link_is_set(ocf)) {
         ok = mysql_account_drop(conn, "user=" SITE_USER
@@ -405,8 +419,9 @@ bool mysql_account_is_inherited(const struct ocf *ocf, struct mysql_conn *conn)
                mysql_account_user(ocf, conn)) == 1;
 }
 
-/* Changes with the nodes' addresses and with the password's file, and reveals no password. */
-static void make_stamp(const struct database *database, char stamp[STAMP_BYTES])
+/* Changes with the nodes' addresses, the password's file and the exemption, and reveals no password. */
+static void make_stamp(const struct database *database, struct mysql_conn *conn,
+                       char stamp[STAMP_BYTES])
 {
     const struct ocf *ocf = database->ocf;
     struct stat info = {0};
@@ -417,7 +432,7 @@ static void make_stamp(const struct database *database, char stamp[STAMP_BYTES])
              : paths_corosync_key(),
          &info);
     len =
-        (size_t)snprintf(stamp, STAMP_BYTES, "%lld.%ld",
+        (size_t)snprintf(stamp, STAMP_BYTES, "%.1s%lld.%ld", exemption(conn),
                          (long long)info.st_ctim.tv_sec, info.st_ctim.tv_nsec);
     for (size_t i = 0; i < database->links.count; i++)
         len += (size_t)snprintf(stamp + len, STAMP_BYTES - len, " %s",
@@ -438,7 +453,7 @@ int mysql_account_create(const struct database *database,
     /* If this attempt fails or is killed, the next monitor repeats it. */
     mysql_paths_remove(ocf, MYSQL_IN_RUN, STAMP);
     /* Before the password is read, so that no change is missed. */
-    make_stamp(database, stamp);
+    make_stamp(database, conn, stamp);
     mysql_hosts_resolve(database);
     rc = !find_password(ocf, password) ||
          create(database, conn, mysql_account_user(ocf, conn), password,
@@ -485,7 +500,7 @@ void mysql_account_refresh(const struct database *database,
 {
     char before[STAMP_BYTES], now[STAMP_BYTES];
 
-    make_stamp(database, now);
+    make_stamp(database, conn, now);
     mysql_paths_read(database->ocf, MYSQL_IN_RUN, STAMP, before, sizeof before);
     if (database->links.count > 0 &&
         (strcmp(before, now) != 0 || mysql_hosts_retry_is_due(database)) &&
@@ -500,10 +515,11 @@ static bool define_ordinary(struct mysql_conn *conn, const char *user,
     return define(conn, user, host, password) &&
            mysql_conn_exec(conn, "ALTER USER %s@%s WITH MAX_UPDATES_PER_HOUR 0",
                            user, host) &&
-           mysql_conn_exec(conn, "GRANT REPLICATION SLAVE, %s ON *.* TO %s@%s",
+           mysql_conn_exec(conn,
+                           "GRANT REPLICATION SLAVE, %s%s ON *.* TO %s@%s",
                            mysql_conn_is_mariadb(conn) ? "SLAVE MONITOR"
                                                        : "REPLICATION CLIENT",
-                           user, host);
+                           exemption(conn), user, host);
 }
 
 bool mysql_account_replace(const struct database *database,
