@@ -21,6 +21,12 @@ bool pgsql_inspect(void *context, struct inspection *inspection)
         inspection_add(inspection, PRECONDITION_PGSQL_ACCOUNT,
                        "the database postgres is missing or closed, and a "
                        "rewind or a crash recovery needs it");
+    else if (PGSQL_CONN_HOLDS(session->conn,
+                              "SELECT datconnlimit = 0 FROM pg_database WHERE "
+                              "datname = 'postgres'"))
+        inspection_add(inspection, PRECONDITION_PGSQL_COPY,
+                       "no rewind can connect, unless you run on the primary: "
+                       "ALTER DATABASE postgres CONNECTION LIMIT -1");
     pgsql_check_databases(session, inspection);
     pgsql_check_pooler(session, inspection);
     pgsql_conn_set_deadline(session->conn, session->database->deadline_ms);
