@@ -320,6 +320,9 @@ static void judge_standby(const struct place *at)
     const struct health *health = &at->health;
     const char *source = at->view->record.primary;
     const json_t *defect = find_defect(at, DEFECTS_UNREADY);
+    const json_t *pause =
+        tree_find(at->member, "defects", "code",
+                  precondition_rows[PRECONDITION_PROMOTION].code);
     const char *why;
 
     if (!at->view->group->indirect)
@@ -331,6 +334,8 @@ static void judge_standby(const struct place *at)
         return;
     if (health->state == HEALTH_UNKNOWN) {
         set_no_report(at);
+    } else if (pause != NULL) {
+        defects_diagnose(at->member, pause);
     } else if (!at->view->promoted && health->state == HEALTH_WAITING &&
                health_is_current(health)) {
         /* explain reports why Pacemaker promotes none. */
