@@ -21,7 +21,7 @@ typedef bool connections_choice(const struct peer *peer,
                                 struct connections_traffic traffic, void *data);
 
 /* As connections_end, those that neither end has closed and that `choose` accepts. It is asked again
- * just before each one is ended. */
+ * just before each one is ended. `ip` NULL: at any address. */
 int connections_end_chosen(const struct ip *ip, connections_choice *choose,
                            void *data, unsigned *ended);
 
@@ -40,7 +40,7 @@ int connections_end_silent(uid_t uid, const struct peer *peer, unsigned *ended);
 bool connections_is_silent(uid_t uid, const struct peer *peer);
 
 /* Makes that user's pending attempts to connect to `port` of `host` fail, and with `all` its connections
- * too. Returns likewise. */
+ * too. `host` NULL: of any host. Returns likewise. */
 int connections_abort(uid_t uid, const struct ip *host, uint16_t port,
                       bool all);
 

@@ -43,6 +43,7 @@
  *   copy-reason       a driver       a note: how its source has refused it; likewise
  *   copy-cause        copy_cause     a note: why its data are replaced; until they are, or it replicates
  *   copy-reported     copy_cause     a note: what the history has been told of that; likewise
+ *   read-kept         kept           the command that reads kept writes; until a boot
  *   incidents*        incident       events; until the replica group has them
  *   http.role         http_check     a note: "PID primary", relay, standby or closed; until a stop
  *   http.wanted       http_check     a note: what hotwarm-check is to run with; until a stop
