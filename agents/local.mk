@@ -71,6 +71,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/node/action.c agents/database/node/action.h \
 	agents/database/support/budget.c agents/database/support/budget.h \
 	agents/database/support/config_file.c agents/database/support/config_file.h \
+	agents/database/support/config_secret.c agents/database/support/config_secret.h \
 	agents/database/support/config_step.c agents/database/support/config_step.h \
 	agents/database/support/copy_attempts.c agents/database/support/copy_attempts.h \
 	agents/database/support/copy_cause.c agents/database/support/copy_cause.h \

@@ -61,6 +61,7 @@ libadmin_a_SOURCES = \
 	tools/commands/verify_database.c tools/commands/verify_database.h \
 	tools/config/config.c \
 	tools/config/config_change.c tools/config/config_change.h \
+	tools/config/config_login.c tools/config/config_login.h \
 	tools/doctor/doctor.c tools/doctor/doctor.h \
 	tools/doctor/doctor_boot.c \
 	tools/doctor/doctor_corosync.c \

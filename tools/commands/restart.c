@@ -9,6 +9,7 @@
 #include "tools/commands/move_check.h"
 #include "tools/commands/ready.h"
 #include "tools/commands/restart.h"
+#include "tools/config/config_login.h"
 #include "tools/facts/database.h"
 #include "tools/facts/defects.h"
 #include "tools/facts/diagnose.h"
@@ -36,6 +37,10 @@ static const struct usage_option options[OPTIONS] = {
         COMMAND_OPTION_TIMEOUT("How long to wait for each step."),
 };
 
+#define DELAYED_SPARE                                                          \
+    "While the standby without a delay restarts, no node can take over, and "  \
+    "commits do not wait for the delayed one."
+
 struct restart {
     const struct call *call;
     const json_t *resource;
@@ -45,6 +50,7 @@ struct restart {
     const json_t *planned; /* the database's tree when the plan was made */
     uint64_t timeout_s;
     const struct restart_guide *guide; /* or NULL */
+    struct order *logins;              /* for config_login.h; or NULL */
 };
 
 /* ---- obstacles ---- */
@@ -58,6 +64,18 @@ static bool refuses_statements(const struct call *call)
 {
     return call->given[OPTION_LONG] == NULL ||
            strcmp(call->given[OPTION_LONG], "refuse") == 0;
+}
+
+/* A delayed standby is no redundancy, but it receives the writes while another one restarts. With
+ * sync_strict, they would wait. */
+static bool has_delayed_spare(const struct group *group)
+{
+    TREE_EACH (member, group->tree, "members") {
+        if (tree_has(member, "delay_s") && tree_get_flag(member, "sound"))
+            return !cluster_is_strict(group->resource) &&
+                   cluster_standbys_wanted(group->resource) <= 1;
+    }
+    return false;
 }
 
 /* A node on which the database is not meant to run is no obstacle. */
@@ -91,7 +109,8 @@ static void check_order(const struct group *group, const struct call *call,
                      tree_get_text(group->resource, "top"));
     else if (!tree_get_flag(group->tree, "redundant"))
         findings_add(result, RESTART_NOT_REDUNDANT, group->name, group->name);
-    else if (standbys <= wanted && call->given[OPTION_ALONE] == NULL)
+    else if (standbys <= wanted && call->given[OPTION_ALONE] == NULL &&
+             !has_delayed_spare(group))
         findings_add(
             result, RESTART_NO_SPARE, group->name, RULES_NUMBER(standbys - 1),
             RULES_NUMBER(wanted),
@@ -178,6 +197,9 @@ static void make_plan(const struct group *group, const struct call *call,
     reports_inspect(group, call->run_dir, successor_of(group));
     check_defects(group, result);
     move_check_statements(group, result, refuses_statements(call));
+    if (has_delayed_spare(group) &&
+        database_count_standbys(group, NULL).promotable <= 1)
+        cluster_note(group->cluster, DELAYED_SPARE);
     /* The ready ones remain for a failover meanwhile. */
     add_standbys(group, result, true);
     add_standbys(group, result, false);
@@ -450,6 +472,8 @@ static int run_step(const struct restart *restart, size_t at)
                         restart->timeout_s, restart->result);
     if (code == COMMAND_GOOD && database)
         code = await_order(restart, node);
+    if (code == COMMAND_GOOD && database && restart->logins != NULL)
+        code = config_login_check(restart->logins, node, NULL);
     tree_flag(step, "done", code == COMMAND_GOOD);
     return code;
 }
@@ -520,10 +544,34 @@ static int run_rounds(const struct restart *restart)
     return run_steps(restart, planned);
 }
 
-static int run_plan(const struct restart *restart)
+/* An edit by hand may lock clients out. The first standby shows that, before the primary moves. */
+static int run_with_logins(struct restart restart, const struct group *group)
+{
+    struct buf nodes = {0};
+    struct order order;
+
+    if (!order_is_possible(restart.resource))
+        return run_rounds(&restart);
+    TREE_EACH (member, group->tree, "members") {
+        if (tree_has(member, "health"))
+            buf_printf(&nodes, "%s ", tree_get_text(member, "node"));
+    }
+    if (order_open(&order, restart.call, group->cluster, restart.resource,
+                   "restart") == COMMAND_GOOD) {
+        config_login_prepare(&order, buf_text(&nodes));
+        restart.logins = &order;
+    }
+    const int code = run_rounds(&restart);
+
+    order_close(&order);
+    buf_free(&nodes);
+    return code;
+}
+
+static int run_plan(const struct restart *restart, const struct group *group)
 {
     puts("\nRestarting:");
-    const int code = run_rounds(restart);
+    const int code = run_with_logins(*restart, group);
     tree_string(restart->result, "verdict",
                 code == COMMAND_GOOD ? "restarted" : "failed");
     if (code != COMMAND_GOOD)
@@ -596,6 +644,8 @@ int restart_in_turn(const struct call *call, const json_t *resource,
     restart.guide = guide;
     int code =
         is_refused(restart.result) ? refuse(restart.result) : COMMAND_GOOD;
+    if (code == COMMAND_GOOD)
+        text_notes(group.cluster);
     if (code == COMMAND_GOOD && guide != NULL)
         code = run_rounds(&restart);
     group_free(&group);
@@ -666,7 +716,7 @@ static int restart_database(json_t *cluster, const struct call *call)
     if (refused || call->given[OPTION_CHECK] != NULL)
         code = refused ? COMMAND_UNSAFE : COMMAND_GOOD;
     else
-        code = run_plan(&restart);
+        code = run_plan(&restart, &group);
     group_free(&group);
     return code;
 }
@@ -685,7 +735,9 @@ const struct command command_restart = {
         "Use it for settings that need a restart, and after a minor upgrade. "
         "After each step, it waits until all servers replicate again. A "
         "standby that can take a new setting only after the primary is "
-        "restarted a second time. The primary stays on its new node.\n\n"
+        "restarted a second time. Typed as root, it also checks that a new "
+        "client can "
+        "still log in. The primary stays on its new node.\n\n"
         "If RESOURCE is a replica group, or the database's own group has a "
         "pending "
         "restart, each node's replica restarts too, with all its databases.\n\n"

@@ -364,14 +364,15 @@ const struct command command_config = {
         "Shows or changes a database's settings, or pg_hba.conf, on all nodes.",
     .details =
         "show [NAME...] prints the values in force; by default, of all that "
-        "the files set. "
+        "the files set, without passwords. "
         "set NAME=VALUE... and reset NAME... edit the server's main "
         "configuration file. Give each value without the file's quotes.\n\n"
         "hba prints pg_hba.conf. hba add 'RULE', hba remove 'RULE', hba load "
         "FILE and hba edit change it.\n\n"
         "Every node validates a change. The standbys then apply it one by one, "
         "with a restart if necessary, and the primary last. "
-        "If a server fails with it, the old files are put back. After an "
+        "If a server fails with it, refuses a new client or stops replicating, the old files are put back. "
+        "On a terminal, the command asks before a change that it warns of. After an "
         "interruption, repeat the command, or give the action continue or "
         "undo.\n\n"
         "copy NODE gives a standby the primary's main file and pg_hba.conf, "

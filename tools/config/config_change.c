@@ -3,10 +3,14 @@
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "lib/ocf.h"
+#include "tools/commands/confirm.h"
 #include "tools/commands/move.h"
 #include "tools/commands/ready.h"
 #include "tools/commands/restart.h"
+#include "tools/config/config_login.h"
 #include "tools/facts/database.h"
 #include "tools/facts/group.h"
 #include "tools/facts/lines.h"
@@ -22,6 +26,9 @@
 #define OF(what, node)                                                         \
     record_store_key((char[GROUP_KEY_BYTES]){0}, "config-%s", what, node)
 #define IS(change, key) (*order_noted((change)->order, key) != '\0')
+
+/* A server has this long to work again, after the monitors that follow a change. */
+enum { SETTLE_MS = 20000 };
 
 /* Declares `node`. */
 #define EACH_NODE(change)                                                      \
@@ -125,7 +132,8 @@ int config_change_step(struct config_change *change, const char *nodes,
 /* ---- the plan ---- */
 
 /* Nodes with the same answer share an item. */
-static void take_difference(struct config_change *change, size_t at)
+static void take_difference(struct config_change *change, size_t at,
+                            json_t *warnings)
 {
     const struct order_answer *answers = change->order->answers;
     struct buf nodes = {0};
@@ -149,6 +157,8 @@ static void take_difference(struct config_change *change, size_t at)
             tree_string(file, "path", text);
         else if (strcmp(key, "note") == 0)
             cluster_note(change->result, "%s", text);
+        else if (strcmp(key, "warning") == 0)
+            cluster_note(warnings, "%s", text);
         else if (strcmp(key, "restart") == 0)
             tree_flag(change->result, "restarts", true);
         else
@@ -162,6 +172,33 @@ static void take_difference(struct config_change *change, size_t at)
     }
     buf_free(&nodes);
     free(copy);
+}
+
+/* Returns the number of warnings. */
+static size_t show_plan(struct config_change *change)
+{
+    json_t *warnings = json_object();
+
+    for (size_t i = 0; i < change->order->count; i++)
+        take_difference(change, i, warnings);
+    const size_t count = tree_size(warnings, "notes");
+
+    TREE_EACH (warning, warnings, "notes") {
+        if (report_is_text())
+            text_paragraph(TEXT_DOUBTFUL, "Warning: ", "%s",
+                           json_string_value(warning));
+        else
+            cluster_note(change->result, "%s", json_string_value(warning));
+    }
+    json_decref(warnings);
+    return count;
+}
+
+/* A script is warned, and goes on. */
+static bool is_confirmed(const struct config_change *change)
+{
+    return change->only_checks || !isatty(STDIN_FILENO) || !report_is_text() ||
+           confirm_name(change->order->call, "resource", change->order->name);
 }
 
 static int check(struct config_change *change)
@@ -178,8 +215,8 @@ static int check(struct config_change *change)
     if (config_change_step(change, buf_text(&change->nodes), "config-check") !=
         COMMAND_GOOD)
         return COMMAND_UNSAFE;
-    for (size_t i = 0; i < order->count; i++)
-        take_difference(change, i);
+    const size_t warnings = show_plan(change);
+
     if (order->count == 1 && change->running_only && !change->alone)
         return report_failure(COMMAND_UNSAFE,
                               "no standby can try this first; to accept that, "
@@ -193,6 +230,8 @@ static int check(struct config_change *change)
         cluster_note(
             change->result,
             "The other site has its own files: type this command there too.");
+    if (warnings > 0 && !is_confirmed(change))
+        return COMMAND_UNSAFE;
     if (!tree_has(change->result, "restarts"))
         return COMMAND_GOOD;
     if (change->no_restart) {
@@ -239,6 +278,27 @@ static void prepare_note(struct order *order, const char *key, const char *text)
     json_object_set_new_nocheck(order->notes, key, json_string_nocheck(text));
 }
 
+static bool works(const struct group *group, const char *node)
+{
+    return lines_has_word(
+        "primary streaming",
+        tree_get_text(tree_find(group->tree, "members", "node", node),
+                      "health"));
+}
+
+/* What works now must still work after the change. */
+static void prepare_comparison(struct config_change *change)
+{
+    struct order *order = change->order;
+    struct group group;
+
+    group_read_now(&group, order->call, order->name, true);
+    EACH_NODE (change)
+        prepare_note(order, OF("worked", node), works(&group, node) ? "1" : "");
+    group_free(&group);
+    config_login_prepare(order, buf_text(&change->nodes));
+}
+
 /* Follows the check. All notes are stored at once. */
 static int begin(struct config_change *change)
 {
@@ -259,6 +319,7 @@ static int begin(struct config_change *change)
     for (size_t i = 0; i == 0 || change->words[i - 1] != NULL; i++)
         prepare_note(order, WORD(i),
                      change->words[i] != NULL ? change->words[i] : "");
+    prepare_comparison(change);
     order_wire_new_id(id);
     prepare_note(order, ID, id);
     prepare_note(order, UNDOES, "");
@@ -285,13 +346,22 @@ static int end(struct config_change *change, const char *verdict)
 
 /* ---- the work ---- */
 
+static int log_in(struct config_change *change, const char *nodes,
+                  json_t *result)
+{
+    const int code = config_login_check(change->order, nodes, result);
+
+    change->rejected |= code == COMMAND_FAILED;
+    return code;
+}
+
 static int apply(struct config_change *change, const char *node)
 {
-    const int code = order_note(change->order, OF("applied", node), "1");
+    int code = order_note(change->order, OF("applied", node), "1");
 
-    return code == COMMAND_GOOD
-               ? config_change_step(change, node, "config-apply")
-               : code;
+    if (code == COMMAND_GOOD)
+        code = config_change_step(change, node, "config-apply");
+    return code == COMMAND_GOOD ? log_in(change, node, NULL) : code;
 }
 
 static int before_restart(void *context, const char *node, bool switches)
@@ -303,10 +373,12 @@ static int before_restart(void *context, const char *node, bool switches)
     const int code = apply(change, node);
     if (code == COMMAND_GOOD && !IS(change, OF("pending", node)))
         return RESTART_SKIP;
-    if (code != COMMAND_GOOD || switches)
+    if (code != COMMAND_GOOD)
         return code;
+    /* A demotion may restart the server too. */
     snprintf(change->suspect, sizeof change->suspect, "%s", node);
-    return order_note(change->order, OF("restarted", node), "1");
+    return switches ? COMMAND_GOOD
+                    : order_note(change->order, OF("restarted", node), "1");
 }
 
 static int after_restart(void *context, const char *node)
@@ -316,7 +388,10 @@ static int after_restart(void *context, const char *node)
     *change->suspect = '\0';
     if (IS(change, UNDOES))
         return order_note(change->order, OF("restarted", node), "");
-    const int code = config_change_step(change, node, "config-confirm");
+    int code = config_change_step(change, node, "config-confirm");
+
+    if (code == COMMAND_GOOD)
+        code = log_in(change, node, NULL);
     return code == COMMAND_GOOD
                ? order_note(change->order, OF("pending", node), "")
                : code;
@@ -470,29 +545,79 @@ static void note_other_values(struct config_change *change,
 }
 
 /* A restart may be pending on a delayed standby, or after an earlier --no-restart. */
-static void note_remains(struct config_change *change)
+static void note_remains(struct config_change *change,
+                         const struct group *group)
 {
-    const bool hba = strcmp(change->words[0], "settings") != 0;
-    const struct order *order = change->order;
-    struct group group;
-
-    group_read_now(&group, order->call, order->name, false);
-    /* The status would also compare one node's new pg_hba.conf with another's old one. */
-    if (change->no_restart || hba || resets(change, NULL) ||
-        tree_count(group.tree, "members", "pending_restart") > 0)
-        reports_refresh(&group, order->call->run_dir, true);
-    TREE_EACH (member, group.tree, "members") {
+    TREE_EACH (member, group->tree, "members") {
         if (tree_get_flag(member, "pending_restart"))
             cluster_note(change->result,
                          "On %s, hotwarm restart is still needed for: %s",
                          tree_get_text(member, "node"),
                          tree_get_text(member, "pending_settings"));
     }
-    if (hba)
+    if (strcmp(change->words[0], "settings") != 0)
         note_other_rules(change);
     else
-        note_other_values(change, &group);
+        note_other_values(change, group);
+}
+
+/* A member that has worked before the change, and does not now; or NULL. */
+static const json_t *find_broken(struct config_change *change,
+                                 const struct group *group)
+{
+    EACH_NODE (change) {
+        if (IS(change, OF("worked", node)) && !works(group, node))
+            return tree_find(group->tree, "members", "node", node);
+    }
+    return NULL;
+}
+
+/* The change is not blamed for a node that has gone offline. */
+static int await_work(struct config_change *change)
+{
+    const uint64_t until_ms = ocf_now_ms() + SETTLE_MS;
+    int code = -1;
+
+    while (code < 0) {
+        struct group group;
+
+        group_read_now(&group, change->order->call, change->order->name, true);
+        const json_t *broken = find_broken(change, &group);
+        const char *node = tree_get_text(broken, "node");
+
+        if (broken == NULL) {
+            code = COMMAND_GOOD;
+        } else if (ocf_now_ms() >= until_ms) {
+            change->rejected = cluster_node_is_up(group.cluster, node);
+            code = report_failure(COMMAND_FAILED,
+                                  "%s does not work after the change: %s", node,
+                                  tree_get_text(broken, "reason"));
+        } else {
+            sleep(1);
+        }
+        group_free(&group);
+    }
+    return code;
+}
+
+/* Each node's monitor looks at its server again. The status then has the new settings too. */
+static int verify(struct config_change *change)
+{
+    const struct order *order = change->order;
+    struct group group;
+
+    text_plain("Checking that the primary serves and the standbys stream.");
+    fflush(stdout);
+    group_read_now(&group, order->call, order->name, false);
+    reports_refresh(&group, order->call->run_dir, true);
+    int code = await_work(change);
+
+    if (code == COMMAND_GOOD)
+        code = log_in(change, buf_text(&change->nodes), change->result);
+    if (code == COMMAND_GOOD)
+        note_remains(change, &group);
     group_free(&group);
+    return code;
 }
 
 static int roll_out(struct config_change *change)
@@ -509,10 +634,10 @@ static int roll_out(struct config_change *change)
             code = apply(change, node);
         }
     }
-    if (code == COMMAND_GOOD) {
-        note_remains(change);
+    if (code == COMMAND_GOOD)
+        code = verify(change);
+    if (code == COMMAND_GOOD)
         return end(change, "done");
-    }
     if (IS(change, UNDOES) || change->rejected ||
         (*change->suspect != '\0' && !move_is_interrupted() &&
          is_idle(change->order, change->suspect, false)))
@@ -570,7 +695,7 @@ static int copy_files(struct config_change *change, const char *node,
                        order->answers[0].output))
             return COMMAND_FAILED;
         if (writes || change->only_checks)
-            take_difference(change, 0);
+            take_difference(change, 0, change->result);
         if (writes || order->resumes)
             continue;
         if (ORDER_STEP(order, node, "config-read", "", *verb))
@@ -640,11 +765,13 @@ int config_change_copy(struct config_change *change, const char *node)
     if (change->only_checks || (code = begin_own(order)) != COMMAND_GOOD)
         return code;
     tree_string(change->result, "verdict", "unfinished");
+    config_login_prepare(order, node);
     if (copy_files(change, node, true) == COMMAND_GOOD &&
         (change->no_restart ||
          (restart_standby(order->call, order->resource, node) == COMMAND_GOOD &&
           ORDER_STEP(order, node, "config-confirm", "", "settings") ==
-              COMMAND_GOOD)))
+              COMMAND_GOOD &&
+          log_in(change, node, change->result) == COMMAND_GOOD)))
         return end(change, "done");
     if (!move_is_interrupted())
         config_change_undo_copy(change);

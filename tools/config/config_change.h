@@ -5,6 +5,9 @@
  *
  *      all nodes check, and keep their files --> each standby applies, and restarts --> the primary
  *
+ *   A new client logs in after each of these steps (config_login.h). At the end, the next monitors must
+ *   find a primary that serves and standbys that stream.
+ *
  *   If a server fails with the change, it is undone. After any other failure, it stays unfinished.
  *   The order's notes config-* have the change, and how far each node has come.
  *

@@ -453,19 +453,19 @@ int order_step(struct order *order, const char *nodes, const char *const *words)
 /* ---- open and close ---- */
 
 /* With other parameters than Pacemaker's, a step could work on other data. */
+static const char UNUSUAL[] =
+    "[instance_attributes[rule or .//@id-ref or nvpair/@value='lrm://' or "
+    "nvpair/@name=preceding-sibling::instance_attributes/nvpair/@name] or "
+    "ancestor::*/instance_attributes/nvpair[not(contains(@name,'-') or "
+    "@name='notify' or @name='interleave')]]";
+
 static int check_steps(const struct order *order)
 {
-    static const char unusual[] =
-        "[instance_attributes[rule or .//@id-ref or nvpair/@value='lrm://' or "
-        "nvpair/@name=preceding-sibling::instance_attributes/nvpair/@name] or "
-        "ancestor::*/instance_attributes/nvpair[not(contains(@name,'-') or "
-        "@name='notify' or @name='interleave')]]";
-
     if (!order_wire_has_key())
         return report_failure(COMMAND_BAD_SETUP,
                               "this command needs Corosync's key, %s",
                               paths_corosync_key());
-    const int code = query_cib(order, unusual, NULL);
+    const int code = query_cib(order, UNUSUAL, NULL);
     if (code == COMMAND_GOOD)
         return report_failure(
             COMMAND_UNSAFE,
@@ -476,6 +476,16 @@ static int check_steps(const struct order *order)
                ? COMMAND_GOOD
                : report_failure(COMMAND_NO_CLUSTER,
                                 "Pacemaker does not answer");
+}
+
+bool order_is_possible(const json_t *resource)
+{
+    const struct order order = {.resource = resource,
+                                .name = tree_get_text(resource, "name")};
+
+    return geteuid() == 0 && cluster_is_database(resource) &&
+           order_wire_has_key() &&
+           query_cib(&order, UNUSUAL, NULL) == COMMAND_NO_SUCH;
 }
 
 int order_open(struct order *order, const struct call *call,

@@ -72,6 +72,9 @@ struct order {
     pid_t renewer;
 };
 
+/* For a command that can do without steps: whether this user can order any. It prints nothing. */
+bool order_is_possible(const json_t *resource);
+
 /* Needs root, and a database. `kind` is the command's name. Changes nothing. order_close follows in
  * either case; the arguments must last until then. */
 int order_open(struct order *order, const struct call *call,

@@ -30,9 +30,10 @@ static const char NAMED_FILES[] =
 static const char REJECTED[] = "is rejected by the server";
 static const char KEPT[] = "hotwarm.options-accepted";
 
-/* In the run directory. The first two begin with the stamp of the files that they are about. */
+/* In the run directory. The first three begin with the stamp of the files that they are about. */
 static const char VERDICT[] = "options-verdict", TRIED[] = "options-tried",
-                  IN_USE[] = "accepted.cnf", TRIAL[] = "trial.cnf";
+                  FAILURE[] = "options-failure", IN_USE[] = "accepted.cnf",
+                  TRIAL[] = "trial.cnf";
 
 /* The present files, and the kept one. */
 struct options {
@@ -237,7 +238,8 @@ static bool is_of_plugin(const struct argv *plugins, const char *name)
 
 /* Without the data, the server does not know the options of installed plugins. The prefix loose
  * excuses those. */
-static bool write_trial(const struct options *options, struct mysql_conn *conn)
+static bool write_trial(const struct options *options, struct mysql_conn *conn,
+                        const char *file)
 {
     char name[MYSQL_CONFIG_NAME_BYTES];
     struct argv plugins = {0};
@@ -257,7 +259,7 @@ static bool write_trial(const struct options *options, struct mysql_conn *conn)
 
         buf_printf(&text, "%s%s\n", loose ? "loose-" : "", line);
     }
-    ok = ok && mysql_paths_share(options->ocf, TRIAL, buf_text(&text)) == 0;
+    ok = ok && mysql_paths_share(options->ocf, file, buf_text(&text)) == 0;
     argv_free(&plugins);
     buf_free(&text);
     return ok;
@@ -273,7 +275,7 @@ static bool judge_by_trial(const struct options *options,
     struct argv overrides = {0};
     int rc;
 
-    if (!write_trial(options, session->conn))
+    if (!write_trial(options, session->conn, TRIAL))
         return false;
     mysql_paths_file(options->ocf, MYSQL_IN_RUN, TRIAL, path);
     if (mysql)
@@ -415,6 +417,34 @@ static bool judge_pending(struct options *options,
     return judged;
 }
 
+bool mysql_accepted_write_trial(const struct mysql_session *session,
+                                const char *main_file, const char *name)
+{
+    struct options options = {.ocf = session->ocf};
+
+    mysql_option_files_read_with(session->ocf, main_file, &options.files);
+    add_as_lines(ocf_text(session->ocf, MYSQL_OPTIONS), &options.files.lines);
+    const bool written = write_trial(&options, session->conn, name);
+
+    end(&options);
+    return written;
+}
+
+bool mysql_accepted_is_in_use(const struct ocf *ocf, struct buf *why)
+{
+    struct options options;
+    char text[WHY_BYTES];
+
+    if (!mysql_paths_has(ocf, MYSQL_IN_RUN, IN_USE))
+        return false;
+    begin(&options, ocf);
+    if (!read_note(&options, FAILURE, text) || *text == '\0')
+        read_note(&options, VERDICT, text);
+    buf_printf(why, "%s", *text != '\0' ? text : "see its log");
+    end(&options);
+    return true;
+}
+
 bool mysql_accepted_inspect(const struct mysql_session *session,
                             struct inspection *inspection)
 {
@@ -480,6 +510,7 @@ void mysql_accepted_choose(const struct ocf *ocf, bool failed)
         mysql_paths_file(ocf, MYSQL_IN_RUN, "output", output);
         mysql_error_log_last(ocf, output, error);
         blame(&options, error, REJECTED, why);
+        write_note(&options, FAILURE, error);
     }
     if (have_changed(&options))
         judge_named_files(&options, why);

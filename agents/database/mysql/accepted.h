@@ -17,10 +17,19 @@
 #define HOTWARM_AGENTS_DATABASE_MYSQL_ACCEPTED_H
 
 #include "agents/database/mysql/session.h"
+#include "lib/buf.h"
 
 /* Checks PRECONDITION_CONFIGURATION. False: there is no result. */
 bool mysql_accepted_inspect(const struct mysql_session *session,
                             struct inspection *inspection);
+
+/* Writes all options that a start would have with another main file, as the file `name` in the run
+ * directory. A server without data can try that. */
+bool mysql_accepted_write_trial(const struct mysql_session *session,
+                                const char *main_file, const char *name);
+
+/* Whether the server runs with the kept file. `why` gets the server's error, which may quote a value. */
+bool mysql_accepted_is_in_use(const struct ocf *ocf, struct buf *why);
 
 /* Before a start: decides which files it uses (mysql_config_use). `failed`: the previous start did
  * not finish. */

@@ -175,23 +175,30 @@ int mysql_config_compare(const struct ocf *ocf, const char *path)
     return same ? 0 : other.answered ? EINVAL : ETIMEDOUT;
 }
 
-/* It gets a directory that it cannot write, so that it leaves the running server's files alone.
- * It exits with 0 if a plugin rejects a value. */
+/* It gets a directory that it cannot write, so that it leaves the running server's files alone. */
+static void begin_trial(const struct ocf *ocf, bool mysql, const char *path,
+                        struct argv *argv)
+{
+    char run[PROGRAM_PATH_MAX];
+
+    program_dir(ocf, run);
+    argv_add(argv, "%s", mysql_config_binary(ocf));
+    argv_add(argv, "--defaults-file=%s", path);
+    argv_add(argv, "--datadir=%s", run);
+    if (!mysql)
+        argv_add(argv, "--aria-log-dir-path=%s", run);
+}
+
+/* It exits with 0 if a plugin rejects a value. */
 static int validate(const struct ocf *ocf, bool mysql, const char *path,
                     const char *word, const struct argv *more,
                     char error[LAUNCH_LINE_MAX])
 {
-    char run[PROGRAM_PATH_MAX];
     struct buf output = {0};
     struct argv argv = {0};
     int rc;
 
-    program_dir(ocf, run);
-    argv_add(&argv, "%s", mysql_config_binary(ocf));
-    argv_add(&argv, "--defaults-file=%s", path);
-    argv_add(&argv, "--datadir=%s", run);
-    if (!mysql)
-        argv_add(&argv, "--aria-log-dir-path=%s", run);
+    begin_trial(ocf, mysql, path, &argv);
     for (size_t i = 0; i < more->count; i++)
         argv_add(&argv, "%s", more->words[i]);
     argv_add_text(&argv, mysql ? "--validate-config" : "--help --verbose");
@@ -200,6 +207,17 @@ static int validate(const struct ocf *ocf, bool mysql, const char *path,
     return rc == 0 && strstr(error, "Error while setting value") != NULL
                ? EINVAL
                : rc;
+}
+
+int mysql_config_list(const struct ocf *ocf, bool mysql, const char *path,
+                      const char *word, struct buf *help,
+                      char line[LAUNCH_LINE_MAX])
+{
+    struct argv argv = {0};
+
+    begin_trial(ocf, mysql, path, &argv);
+    argv_add_text(&argv, "--help --verbose");
+    return capture(ocf, &argv, MYSQL_CONFIG_ASK_MS, word, help, line);
 }
 
 /* MySQL's line about an unknown character set is not marked as an error. */

@@ -12,6 +12,7 @@
 
 #include "agents/common/argv.h"
 #include "agents/common/launch.h"
+#include "lib/buf.h"
 
 enum { MYSQL_CONFIG_ASK_MS = 15000, MYSQL_CONFIG_NAME_BYTES = 512 };
 
@@ -41,6 +42,12 @@ const struct mysql_config *mysql_config_read(const struct ocf *ocf,
 int mysql_config_compare(const struct ocf *ocf, const char *path);
 int mysql_config_validate(const struct ocf *ocf, bool mysql, const char *path,
                           const struct argv *more, char error[LAUNCH_LINE_MAX]);
+
+/* Appends the server's help, which ends with the values that it reads from `path`. `line` is its first
+ * message with `word`, or its last. Returns as those. */
+int mysql_config_list(const struct ocf *ocf, bool mysql, const char *path,
+                      const char *word, struct buf *help,
+                      char line[LAUNCH_LINE_MAX]);
 
 /* An option's name, with underscores for dashes. Returns its value; NULL if it has none. */
 const char *mysql_config_split(const char *option,

@@ -16,6 +16,8 @@
 enum { DEPTH = 10, FILES = 1000, LINES = 20000, FILE_BYTES = 1 << 20 };
 
 static const char BLANKS[] = " \t\r\n";
+static const char FIRST_DEFAULT[] = "/etc/my.cnf",
+                  LAST_DEFAULT[] = "/etc/mysql/my.cnf";
 
 struct walk {
     struct mysql_option_files *files;
@@ -113,10 +115,22 @@ static void read_file(struct walk *walk, const char *path)
     fclose(file);
 }
 
+const char *mysql_option_files_main(const struct ocf *ocf)
+{
+    return *ocf_text(ocf, MYSQL_CONFIG) != '\0' ? ocf_text(ocf, MYSQL_CONFIG)
+           : access(LAST_DEFAULT, F_OK) == 0    ? LAST_DEFAULT
+                                                : FIRST_DEFAULT;
+}
+
 void mysql_option_files_read(const struct ocf *ocf,
                              struct mysql_option_files *files)
 {
-    const char *config = ocf_text(ocf, MYSQL_CONFIG);
+    mysql_option_files_read_with(ocf, mysql_option_files_main(ocf), files);
+}
+
+void mysql_option_files_read_with(const struct ocf *ocf, const char *main_file,
+                                  struct mysql_option_files *files)
+{
     struct walk walk = {.files = files};
     struct as_user user;
     struct stat server;
@@ -126,9 +140,9 @@ void mysql_option_files_read(const struct ocf *ocf,
     if (stat(mysql_config_binary(ocf), &server) == 0)
         add_stamp(files, &server.st_ctim, sizeof server.st_ctim);
     if (mysql_user_begin(ocf, &user) == 0) {
-        read_file(&walk, *config != '\0' ? config : "/etc/my.cnf");
-        if (*config == '\0')
-            read_file(&walk, "/etc/mysql/my.cnf");
+        if (mysql_option_files_main(ocf) == LAST_DEFAULT)
+            read_file(&walk, FIRST_DEFAULT);
+        read_file(&walk, main_file);
     }
     as_user_end(&user);
 }

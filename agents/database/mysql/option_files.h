@@ -18,8 +18,14 @@ struct mysql_option_files {
         stamp; /* changes with each file's content and time, and with the server */
 };
 
+/* The last one that the server reads by itself. */
+const char *mysql_option_files_main(const struct ocf *ocf);
+
+/* The second takes another file in place of that one. */
 void mysql_option_files_read(const struct ocf *ocf,
                              struct mysql_option_files *files);
+void mysql_option_files_read_with(const struct ocf *ocf, const char *main_file,
+                                  struct mysql_option_files *files);
 void mysql_option_files_free(struct mysql_option_files *files);
 
 /* A line's option, with underscores and without the prefix loose; "" for a group. */

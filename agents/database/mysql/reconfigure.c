@@ -2,10 +2,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "agents/database/mysql/accepted.h"
+#include "agents/database/mysql/account.h"
 #include "agents/database/mysql/option_files.h"
 #include "agents/database/mysql/overrides.h"
 #include "agents/database/mysql/param.h"
@@ -15,6 +18,13 @@
 #include "agents/database/report/settings.h"
 
 enum { READ_ONLY = 1238, ADJUSTED = 1292 };
+
+#define NO_START "the server does not start with these settings: "
+
+static const char EDITED[] = "edited.cnf"; /* in the run directory */
+
+static const char GROUPS[] =
+    "\\[*( )@(mysqld|?(client-)server|mariadb?(d)|galera)?(-[0-9]*)*( )\\]*";
 
 /* Besides those of overrides.h. */
 static const char AGENTS[] =
@@ -48,10 +58,7 @@ static int locate(void *context, bool rules, struct config_file *file)
     const struct ocf *ocf = ((struct mysql_session *)context)->ocf;
 
     *file = (struct config_file){.uid = mysql_user_id(ocf), .trusted = true};
-    snprintf(file->path, sizeof file->path, "%s",
-             *ocf_text(ocf, MYSQL_CONFIG) != '\0' ? ocf_text(ocf, MYSQL_CONFIG)
-             : access("/etc/mysql/my.cnf", F_OK) == 0 ? "/etc/mysql/my.cnf"
-                                                      : "/etc/my.cnf");
+    snprintf(file->path, sizeof file->path, "%s", mysql_option_files_main(ocf));
     return rules;
 }
 
@@ -84,8 +91,7 @@ static void find_place(const struct ocf *ocf, struct config_setting *setting)
 
         name_of(line, name);
         if (*line == '[')
-            ours = config_step_matches(
-                "\\[@(mysqld|server|mariadb?(d))?(-[0-9]*)\\]*", line);
+            ours = config_step_matches(GROUPS, line);
         if (ours && strcmp(name, setting->name) == 0) {
             buf_reset(&setting->place);
             buf_printf(&setting->place, "%s", files.places.words[i]);
@@ -117,6 +123,39 @@ static void need_file(const struct ocf *ocf, const char *directory,
         close(fd);
     else if (refusal->len == 0)
         buf_printf(refusal, "needs %s: %s", name, strerror(errno));
+}
+
+/* tmpdir may be a list. A log need not exist yet. */
+static void need_directories(const struct ocf *ocf,
+                             struct config_setting *setting)
+{
+    const bool log = strcmp(setting->name, "tmpdir") != 0;
+    char *copy = strdup(setting->value), *rest = copy, *path;
+    struct as_user user;
+
+    if (mysql_user_begin(ocf, &user) != 0)
+        rest = NULL;
+    while ((path = strsep(&rest, log ? "" : ":")) != NULL &&
+           setting->refusal.len == 0) {
+        if (*path == '/' && faccessat(AT_FDCWD, path, W_OK, AT_EACCESS) != 0 &&
+            (!log || errno != ENOENT ||
+             faccessat(AT_FDCWD, dirname(path), W_OK, AT_EACCESS) != 0))
+            buf_printf(&setting->refusal, "needs to write to %s: %s", path,
+                       strerror(errno));
+    }
+    as_user_end(&user);
+    free(copy);
+}
+
+/* A session accepts the same names as a start. */
+static void judge_name(struct mysql_conn *conn, struct config_setting *setting)
+{
+    const bool zone = strcmp(setting->name, "default_time_zone") == 0;
+
+    if (!mysql_conn_exec(conn, "SET SESSION %s = %s",
+                         zone ? "time_zone" : setting->name,
+                         mysql_conn_quote(conn, setting->value)))
+        buf_printf(&setting->refusal, "is refused: %s", mysql_conn_error(conn));
 }
 
 static bool is_choice(const char *choices, const char *word, size_t len)
@@ -162,6 +201,86 @@ static void judge_choices(struct mysql_conn *conn,
     }
 }
 
+static bool turns_on(struct config_setting *setting, const char *name)
+{
+    return strcmp(setting->name, name) == 0 &&
+           config_step_matches("@(on|1|true)", setting->value) &&
+           strcmp(buf_text(&setting->running), "ON") != 0;
+}
+
+/* `which` is a condition on mysql.user. */
+static void name_accounts(struct mysql_conn *conn, const char *which,
+                          const char *fate, struct config_setting *setting)
+{
+    if (mysql_conn_exec(
+            conn,
+            "SELECT GROUP_CONCAT(user, '@', host ORDER BY user, host SEPARATOR "
+            "', ') AS names FROM mysql.user WHERE " MYSQL_MARK " NOT IN "
+            "(max_questions, max_updates) AND user NOT LIKE 'hotwarm.%%' AND "
+            "user NOT LIKE '%%.sys' AND %s",
+            which) &&
+        *mysql_conn_text(conn, "names") != '\0')
+        buf_printf(&setting->warning, "%s %s: %s.", setting->name, fate,
+                   mysql_conn_text(conn, "names"));
+}
+
+/* A login with the agent's accounts shows none of these. */
+static void judge_access(struct mysql_conn *conn,
+                         struct config_setting *setting)
+{
+    const bool mariadb = mysql_conn_is_mariadb(conn);
+    const int number = atoi(setting->value);
+    char which[512];
+
+    if (turns_on(setting, "require_secure_transport")) {
+        if (mariadb && mysql_conn_count(conn, "SELECT @@have_ssl <> 'YES'") > 0)
+            buf_printf(&setting->refusal,
+                       "would lock out all clients and standbys, because the "
+                       "server has no certificate: first set ssl_cert and "
+                       "ssl_key");
+        buf_printf(&setting->warning,
+                   "require_secure_transport locks out clients without TLS.");
+    }
+    if (turns_on(setting, "skip_name_resolve"))
+        name_accounts(conn,
+                      "host <> 'localhost' AND host REGEXP '^[^:]*[a-z][^:]*$'",
+                      "locks out the accounts for host names", setting);
+    if (strcmp(setting->name, "default_password_lifetime") != 0 || number <= 0)
+        return;
+    snprintf(
+        which, sizeof which,
+        mariadb
+            ? "(user, host) IN (SELECT user, host FROM mysql.global_priv WHERE "
+              "IFNULL(JSON_VALUE(priv, '$.password_lifetime'), -1) = -1 AND "
+              "JSON_VALUE(priv, '$.password_last_changed') + 86400 * %d <= "
+              "UNIX_TIMESTAMP())"
+            : "password_lifetime IS NULL AND account_locked = 'N' AND "
+              "password_last_changed + INTERVAL %d DAY <= NOW()",
+        number);
+    name_accounts(conn, which, "expires these passwords at once", setting);
+}
+
+static void judge_losses(struct mysql_conn *conn,
+                         struct config_setting *setting)
+{
+    const double wanted = atof(setting->value),
+                 present = atof(buf_text(&setting->running));
+
+    if (config_step_matches("@(binlog_expire_logs_seconds|expire_logs_days)",
+                            setting->name) &&
+        wanted > 0 && (present <= 0 || wanted < present))
+        buf_printf(&setting->warning,
+                   "%s deletes older binary logs, which a restore to a point "
+                   "in time may need.",
+                   setting->name);
+    if (strcmp(setting->name, "max_connections") == 0 &&
+        mysql_conn_exec(conn, "SHOW GLOBAL STATUS LIKE 'Threads_connected'") &&
+        wanted <= (double)mysql_conn_number(conn, "Value"))
+        buf_printf(&setting->warning,
+                   "max_connections refuses new clients: %s are connected.",
+                   mysql_conn_text(conn, "Value"));
+}
+
 /* A server without data finds none of these errors. */
 static void judge_value(const struct mysql_session *session,
                         struct config_setting *setting)
@@ -178,7 +297,16 @@ static void judge_value(const struct mysql_session *session,
         unit_of(value + (*value == '-')) == 0)
         buf_printf(&setting->refusal, "must be a number, such as 100 or 64M");
     judge_choices(session->conn, setting);
-    if (config_step_matches("@(ssl_@(ca|cert|key)|init_file)", name) &&
+    judge_access(session->conn, setting);
+    judge_losses(session->conn, setting);
+    if (config_step_matches(
+            "@(tmpdir|log_error|*_log_file|log_slow_query_file)", name))
+        need_directories(session->ocf, setting);
+    if (config_step_matches("default_@(time_zone|?(tmp_)storage_engine)", name))
+        judge_name(session->conn, setting);
+    if (config_step_matches(
+            "@(ssl_@(ca|cert|key)|init_file|file_key_management_filename)",
+            name) &&
         *value != '\0')
         need_file(session->ocf, mysql_paths_datadir(session->ocf), value,
                   &setting->refusal);
@@ -193,6 +321,13 @@ static void judge_value(const struct mysql_session *session,
         need_file(session->ocf, mysql_conn_text(session->conn, "dir"), file,
                   &setting->refusal);
     }
+}
+
+static void refuse_persisted(struct config_setting *setting)
+{
+    buf_printf(&setting->refusal,
+               "was set with SET PERSIST, which overrides the file");
+    buf_printf(&setting->remedy, "RESET PERSIST %s", setting->name);
 }
 
 static void judge(const struct mysql_session *session,
@@ -229,10 +364,7 @@ static void judge(const struct mysql_session *session,
                  "SELECT count(*) FROM performance_schema.persisted_variables "
                  "WHERE variable_name = %s",
                  mysql_conn_quote(session->conn, setting->name)) > 0)
-        buf_printf(&setting->refusal,
-                   "was set with SET PERSIST, which overrides the file. Run "
-                   "this there: RESET PERSIST %s",
-                   setting->name);
+        refuse_persisted(setting);
     else if (setting->value != NULL)
         judge_value(session, setting);
 }
@@ -253,11 +385,14 @@ static int look(void *context, struct config_setting *setting)
         *mysql_conn_text(conn, "Variable_name") != '\0' ||
         config_step_matches("@(plugin_load?(_add)|transaction_isolation)",
                             setting->name);
-    /* This changes nothing, and fails in another way for one that is only global. */
+    /* The statement changes nothing, and fails in another way for one that is only global. MariaDB counts
+     * each user's connections only if it has started with a limit. */
     setting->restarts =
         setting->known &&
         (strcmp(mysql_conn_text(conn, "Variable_name"), setting->name) != 0 ||
          config_step_matches(AT_START, setting->name) ||
+         (strcmp(setting->name, "max_user_connections") == 0 &&
+          strcmp(buf_text(&setting->running), "0") == 0) ||
          (!mysql_conn_exec(conn, "SET SESSION %s = NULL + 0.5e0",
                            setting->name) &&
           mysql_conn_errno(conn) == READ_ONLY));
@@ -266,42 +401,116 @@ static int look(void *context, struct config_setting *setting)
     return 0;
 }
 
-/* Without the data, the server lacks the options of installed plugins. So it gets only the new lines, and
- * no such one. */
+static int write_trial(const struct mysql_session *session, const char *path,
+                       char trial[MYSQL_PATH_BYTES])
+{
+    mysql_paths_file(session->ocf, MYSQL_IN_RUN, EDITED, trial);
+    return !mysql_accepted_write_trial(session, path, EDITED) &&
+           ORDER_STEP_FAIL("cannot write %s", trial);
+}
+
 static int try_file(void *context, const char *path, const char *lines)
 {
     const struct mysql_session *session = context;
-    char trial[MYSQL_PATH_BYTES], name[CONFIG_NAME_BYTES],
-        error[LAUNCH_LINE_MAX];
-    struct argv each = {0};
-    struct buf text = {0};
+    char trial[MYSQL_PATH_BYTES], error[LAUNCH_LINE_MAX];
+    struct argv overrides = {0};
     int rc = ETIMEDOUT;
 
-    (void)path;
-    if (*lines == '\0')
+    (void)lines;
+    /* Only a server knows its plugins. The start that follows a copy is the trial then. */
+    if (session->conn == NULL)
         return 0;
-    config_file_split(lines, &each);
-    for (size_t i = 0; i < each.count; i++) {
-        name_of(each.words[i], name);
-        if (strchr(name, '.') == NULL &&
-            mysql_conn_count(
-                session->conn,
-                "SELECT count(*) FROM information_schema.plugins WHERE "
-                "plugin_library IS NOT NULL AND instr(%s, lower(plugin_name))",
-                mysql_conn_quote(session->conn, name)) == 0)
-            buf_printf(&text, "[mysqld]\n%s\n", each.words[i]);
-    }
-    argv_free(&each);
-    mysql_paths_file(session->ocf, MYSQL_IN_RUN, "edited.cnf", trial);
-    const bool written =
-        mysql_paths_share(session->ocf, "edited.cnf", buf_text(&text)) == 0;
-    while (written && rc == ETIMEDOUT)
-        rc = mysql_config_validate(session->ocf,
-                                   !mysql_conn_is_mariadb(session->conn), trial,
-                                   &(struct argv){0}, error);
+    if (write_trial(session, path, trial) != 0)
+        return 1;
+    const bool mysql = !mysql_conn_is_mariadb(session->conn);
+
+    if (mysql)
+        mysql_overrides_add(session->database, true, &overrides);
+    while (rc == ETIMEDOUT)
+        rc = mysql_config_validate(session->ocf, mysql, trial, &overrides,
+                                   error);
     unlink(trial);
-    buf_free(&text);
-    return !written || (rc != 0 && ORDER_STEP_FAIL("%s", error));
+    argv_free(&overrides);
+    return rc != 0 && config_step_fail(NO_START, error);
+}
+
+/* The value in the table that ends the server's help; "" for a plugin's option. */
+static void add_listed(const char *help, const char *name, struct argv *values)
+{
+    const char *table = strstr(help, "\nVariables (--variable-name=value)");
+    char row[CONFIG_NAME_BYTES + 2];
+
+    snprintf(row, sizeof row, "\n%s ", name);
+    for (char *at = row; (at = strchr(at, '_')) != NULL;)
+        *at = '-';
+    const char *found = table != NULL ? strstr(table, row) : NULL,
+               *value = found != NULL ? found + strlen(row) : "";
+
+    argv_add(values, "%.*s", (int)strcspn(value, "\n"), value);
+}
+
+/* A start would replace a number that is out of range, with only a warning. */
+static int foresee(void *context, const char *path, const struct argv *names,
+                   struct argv *values)
+{
+    const struct mysql_session *session = context;
+    char trial[MYSQL_PATH_BYTES], line[LAUNCH_LINE_MAX],
+        word[CONFIG_NAME_BYTES + 16];
+    struct buf help = {0};
+    int rc = write_trial(session, path, trial);
+
+    for (size_t i = 0; rc == 0 && i < names->count; i++) {
+        snprintf(word, sizeof word, "option '%s': ", names->words[i]);
+        buf_reset(&help);
+        rc = mysql_config_list(session->ocf,
+                               !mysql_conn_is_mariadb(session->conn), trial,
+                               word, &help, line);
+        if (rc != 0)
+            config_step_fail(NO_START, line);
+        else if (strstr(line, word) != NULL)
+            rc = config_step_fail("", strstr(line, word));
+        add_listed(buf_text(&help), names->words[i], values);
+    }
+    unlink(trial);
+    buf_free(&help);
+    return rc;
+}
+
+/* SET GLOBAL changes only the flags that it names, and a character set brings its default collation. A
+ * start begins with the defaults, and reads each line. */
+static bool repeat_lines(const struct mysql_session *session, const char *name)
+{
+    const struct argv *options =
+        &mysql_config_read(session->ocf, MYSQL_CONFIG_ASK_MS)->options;
+    char found[MYSQL_CONFIG_NAME_BYTES];
+    bool done = true;
+
+    for (size_t i = 0; done && i < options->count; i++) {
+        const char *value = mysql_config_split(options->words[i], found);
+
+        if (value != NULL && strcmp(found, name) == 0)
+            done = mysql_conn_exec(session->conn, "SET GLOBAL %s = %s", name,
+                                   mysql_conn_quote(session->conn, value));
+    }
+    return done;
+}
+
+static bool follow_start(const struct mysql_session *session, const char *name)
+{
+    char charset[MYSQL_PATH_BYTES];
+
+    if (strcmp(name, "optimizer_switch") == 0)
+        return mysql_conn_exec(session->conn,
+                               "SET GLOBAL optimizer_switch = 'default'") &&
+               repeat_lines(session, name);
+    if (!config_step_matches("@(character_set|collation)_server", name))
+        return true;
+    return (!mysql_paths_option(session->ocf, "character_set_server",
+                                charset) ||
+            mysql_conn_exec(session->conn,
+                            "SET GLOBAL character_set_server = %s",
+                            mysql_conn_quote(session->conn, charset))) &&
+           repeat_lines(session, "collation_server");
 }
 
 static int set(void *context, const struct config_setting *setting)
@@ -324,26 +533,68 @@ static int set(void *context, const struct config_setting *setting)
              config_step_matches("@(?(-)+([0-9.])|true|false)", value))
         done = mysql_conn_exec(conn, "SET GLOBAL %s = %s", name, value);
     if (!done || !mysql_conn_exec(conn, "SHOW WARNINGS"))
-        return ORDER_STEP_FAIL("%s", mysql_conn_error(conn));
+        return config_step_fail("", mysql_conn_error(conn));
     if (mysql_conn_number(conn, "Code") == ADJUSTED)
         return ORDER_STEP_FAIL("%s", mysql_conn_text(conn, "Message"));
+    if (!follow_start(session, name))
+        return config_step_fail("", mysql_conn_error(conn));
     settings_note_applied(session->ocf, name);
     return 0;
 }
 
 static int confirm(void *context)
 {
-    return mysql_paths_has(((struct mysql_session *)context)->ocf, MYSQL_IN_RUN,
-                           "accepted.cnf") &&
-           ORDER_STEP_FAIL(
-               "the server does not start with these settings: see its log");
+    struct buf why = {0};
+    const bool fails =
+        mysql_accepted_is_in_use(((struct mysql_session *)context)->ocf, &why);
+
+    if (fails)
+        config_step_fail(NO_START, buf_text(&why));
+    buf_free(&why);
+    return fails;
+}
+
+/* The replication account has no privilege that would exempt it from init_connect or a limit. */
+static void log_in(void *context)
+{
+    const struct database *database =
+        ((struct mysql_session *)context)->database;
+    struct mysql_conn_failure failure;
+    struct mysql_conn *conn =
+        mysql_account_await_donor(database, false, database->self, &failure);
+    const bool answers =
+        conn != NULL &&
+        mysql_conn_exec(conn,
+                        "SELECT @@%s_read_only AND @@read_only IN ('0', 'OFF') "
+                        "AS refuses",
+                        mysql_conn_is_mariadb(conn) ? "tx" : "transaction");
+
+    config_step_report("client", answers        ? ""
+                                 : conn != NULL ? mysql_conn_error(conn)
+                                                : failure.why);
+    if (answers)
+        config_step_report("write", mysql_conn_number(conn, "refuses") == 1
+                                        ? "its transactions are read-only"
+                                        : "");
+    mysql_conn_close(conn);
 }
 
 static int run(const struct order_call *call)
 {
-    static const struct config_driver driver = {
-        " = ", "[mysqld]", '"',      name_of, locate, connect_server,
-        list,  look,       try_file, set,     NULL,   confirm};
+    static const struct config_driver driver = {.equals = " = ",
+                                                .heading = "[mysqld]",
+                                                .quote = '"',
+                                                .groups = GROUPS,
+                                                .name_of = name_of,
+                                                .locate = locate,
+                                                .connect = connect_server,
+                                                .list = list,
+                                                .look = look,
+                                                .try_file = try_file,
+                                                .foresee = foresee,
+                                                .log_in = log_in,
+                                                .set = set,
+                                                .confirm = confirm};
 
     return config_step_run(call, &driver);
 }

@@ -33,6 +33,7 @@ driver_sources += \
 	agents/database/pgsql/describe.c agents/database/pgsql/describe.h \
 	agents/database/pgsql/drill.c \
 	agents/database/pgsql/driver.c agents/database/pgsql/driver.h \
+	agents/database/pgsql/effects.c agents/database/pgsql/effects.h \
 	agents/database/pgsql/follow.c agents/database/pgsql/follow.h \
 	agents/database/pgsql/full_disk.c agents/database/pgsql/full_disk.h \
 	agents/database/pgsql/inspect.c agents/database/pgsql/inspect.h \

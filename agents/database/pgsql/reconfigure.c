@@ -1,8 +1,10 @@
 #include "agents/database/pgsql/reconfigure.h"
 
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "agents/database/pgsql/effects.h"
 #include "agents/database/pgsql/param.h"
 #include "agents/database/pgsql/pgbouncer.h"
 #include "agents/database/pgsql/standby_settings.h"
@@ -85,6 +87,29 @@ static bool is_in_options(const struct ocf *ocf, const char *name)
     return config_step_matches(pattern, ocf_text(ocf, PGSQL_START_OPT));
 }
 
+static void refuse_altered(struct config_setting *setting)
+{
+    buf_printf(&setting->refusal,
+               "was set with ALTER SYSTEM, which overrides the file");
+    buf_printf(&setting->remedy, "ALTER SYSTEM RESET %s", setting->name);
+}
+
+static void note_own_values(struct pgsql_conn *conn, const char *quoted_name,
+                            const struct config_setting *setting)
+{
+    if (pgsql_conn_query(
+            conn,
+            "SELECT string_agg(concat_ws(' in ', 'role ' || rolname, 'database "
+            "' || datname), ', ') AS list FROM pg_db_role_setting LEFT JOIN "
+            "pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = "
+            "setdatabase, unnest(setconfig) s WHERE lower(split_part(s, '=', "
+            "1)) = %s",
+            quoted_name) &&
+        *pgsql_conn_text(conn, "list") != '\0')
+        printf("note\t%s keeps its own value for: %s.\n", setting->name,
+               pgsql_conn_text(conn, "list"));
+}
+
 static int look(void *context, struct config_setting *setting)
 {
     struct pgsql_session *session = context;
@@ -127,16 +152,17 @@ static int look(void *context, struct config_setting *setting)
              atoi(value) < 20)
         buf_printf(&setting->refusal, "must be at least 20");
     else if (pgsql_conn_number(conn, "altered") == 1)
-        buf_printf(&setting->refusal,
-                   "was set with ALTER SYSTEM, which overrides the file. Run "
-                   "this there, without a reload: ALTER SYSTEM RESET %s",
-                   name);
+        refuse_altered(setting);
+    else
+        note_own_values(conn, quoted, setting);
     return 0;
 }
 
 static int try_file(void *context, const char *path, const char *lines)
 {
-    const struct pgsql_paths *paths = &((struct pgsql_session *)context)->paths;
+    const struct pgsql_session *session = context;
+    const struct pgsql_paths *paths = &session->paths;
+    char present[PATH_MAX];
     struct argv argv = {0};
 
     ARGV_ADD(&argv, "hotwarm-postgresql",
@@ -146,6 +172,27 @@ static int try_file(void *context, const char *path, const char *lines)
     const int rc =
         order_step_run(paths->dir.uid, NULL, (const char *const *)argv.words);
     argv_free(&argv);
+    if (rc != 0 || session->conn == NULL)
+        return rc;
+    snprintf(present, sizeof present, "%.*s", (int)(strrchr(path, '.') - path),
+             path);
+    return lines != NULL ? pgsql_effects_check_settings(session, path, present)
+                         : pgsql_effects_check_rules(session, path, present);
+}
+
+static int foresee(void *context, const char *path, const struct argv *names,
+                   struct argv *values)
+{
+    const struct pgsql_session *session = context;
+    struct buf value = {0};
+    int rc = 0;
+
+    for (size_t i = 0; rc == 0 && i < names->count; i++) {
+        buf_reset(&value);
+        rc = pgsql_effects_read(&session->paths, path, names->words[i], &value);
+        argv_add(values, "%s", buf_text(&value));
+    }
+    buf_free(&value);
     return rc;
 }
 
@@ -182,12 +229,64 @@ static int confirm(void *context)
     return *why != '\0' && ORDER_STEP_FAIL("new clients are refused: %s", why);
 }
 
+/* After ssl = off, the standbys' rules demand TLS until a monitor has renewed them. */
+static void await_rules(const struct pgsql_session *session)
+{
+    const uint64_t until_ms = ocf_now_ms() + CONFIG_LOGIN_MS;
+    char head[2 * PGSQL_PATHS_BYTES + 256];
+
+    while (
+        PGSQL_CONN_HOLDS(session->conn, "NOT current_setting('ssl')::bool") &&
+        smallfile_read(&session->paths.dir, "hotwarm.hba", head, sizeof head) &&
+        strstr(head, "\n# For hostssl ") != NULL && ocf_now_ms() < until_ms)
+        poll(NULL, 0, 200);
+}
+
+/* The replication role is no superuser. Without the agent's options, it has a client's limits. */
+static void log_in(void *context)
+{
+    const struct pgsql_session *session = context;
+    const char *self = session->database->self, *refuses = NULL;
+    char why[PGSQL_CONN_WHY_BYTES], own[PGSQL_SESSION_CONNINFO_BYTES];
+    struct buf plain = {0};
+
+    await_rules(session);
+    struct pgsql_libpq *conn = pgsql_session_connect_to(
+        session, self, "true", ocf_now_ms() + CONFIG_LOGIN_MS, why);
+
+    config_step_report("standby", conn != NULL ? "" : why);
+    pgsql_libpq_close(conn);
+    pgsql_session_conninfo(session, self, "hotwarm", own);
+    buf_printf(&plain, "%s options=''", own);
+    conn = pgsql_libpq_open(buf_text(&plain), "false", session->paths.dir.uid,
+                            ocf_now_ms() + CONFIG_LOGIN_MS, why);
+    if (conn != NULL)
+        refuses = pgsql_libpq_value(conn, "SHOW default_transaction_read_only");
+    config_step_report("client", refuses != NULL ? ""
+                                 : conn != NULL  ? pgsql_libpq_error(conn)
+                                                 : why);
+    if (refuses != NULL)
+        config_step_report("write", strcmp(refuses, "on") == 0
+                                        ? "default_transaction_read_only is on"
+                                        : "");
+    pgsql_libpq_close(conn);
+    buf_free(&plain);
+}
+
 static int run(const struct order_call *call)
 {
-    static const struct config_driver driver = {
-        " = ",    NULL,           '\'',   config_step_name_of,
-        locate,   connect_server, list,   look,
-        try_file, NULL,           reload, confirm};
+    static const struct config_driver driver = {.equals = " = ",
+                                                .quote = '\'',
+                                                .name_of = config_step_name_of,
+                                                .locate = locate,
+                                                .connect = connect_server,
+                                                .list = list,
+                                                .look = look,
+                                                .try_file = try_file,
+                                                .foresee = foresee,
+                                                .log_in = log_in,
+                                                .reload = reload,
+                                                .confirm = confirm};
 
     return config_step_run(call, &driver);
 }

@@ -257,6 +257,21 @@ static enum redis_verdict judge(const struct ocf *ocf,
                                                                : verdict;
 }
 
+bool redis_accepted_try(const struct ocf *ocf, const char *path,
+                        uint64_t until_ms, char fault[REDIS_CONFIG_WHY_BYTES])
+{
+    struct redis_trial trial;
+    const bool good =
+        begin_trial(ocf, path, "", &trial) &&
+        redis_trial_run(ocf, &trial, until_ms) == REDIS_ACCEPTED &&
+        !is_refused(ocf, &trial);
+
+    snprintf(fault, REDIS_CONFIG_WHY_BYTES, "%s",
+             *trial.fault != '\0' ? trial.fault : trial.last_line);
+    end_trial(&trial);
+    return good;
+}
+
 enum redis_verdict redis_accepted_judge(const struct ocf *ocf, bool keeps,
                                         char fault[REDIS_CONFIG_WHY_BYTES])
 {

@@ -31,6 +31,11 @@ int redis_accepted_read(const struct ocf *ocf, uid_t uid,
 enum redis_verdict redis_accepted_judge(const struct ocf *ocf, bool keeps,
                                         char fault[REDIS_CONFIG_WHY_BYTES]);
 
+/* Whether the server would start with that file in place of redis.conf. It notes nothing. `fault` may
+ * quote a password. */
+bool redis_accepted_try(const struct ocf *ocf, const char *path,
+                        uint64_t until_ms, char fault[REDIS_CONFIG_WHY_BYTES]);
+
 /* Before a start; when the process runs; and when a new process has answered. */
 void redis_accepted_choose(const struct ocf *ocf,
                            struct redis_sources *sources);

@@ -36,6 +36,7 @@ static const struct {
     {"port", REDIS_SET_PORT, "6379"},
     {"tls-port", REDIS_SET_TLS_PORT, "0"},
     {"tls-replication", REDIS_SET_TLS_REPLICATION, "no"},
+    {"tls-auth-clients", REDIS_SET_TLS_AUTH, "yes"},
     {"aclfile", REDIS_SET_ACLFILE, ""},
     {"protected-mode", REDIS_SET_PROTECTED, "yes"},
     {"databases", REDIS_SET_DATABASES, "16"},

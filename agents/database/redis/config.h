@@ -38,6 +38,7 @@ enum redis_setting {
     REDIS_SET_PORT,
     REDIS_SET_TLS_PORT,        /* "0": none */
     REDIS_SET_TLS_REPLICATION, /* "yes": standbys use tls-port */
+    REDIS_SET_TLS_AUTH,        /* tls-auth-clients */
     REDIS_SET_ACLFILE,
     REDIS_SET_PROTECTED, /* protected-mode */
     REDIS_SET_DATABASES,

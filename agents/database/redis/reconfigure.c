@@ -1,17 +1,52 @@
 #include "agents/database/redis/reconfigure.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "agents/database/redis/accepted.h"
+#include "agents/database/redis/endpoint.h"
+#include "agents/database/redis/param.h"
 #include "agents/database/redis/paths.h"
 #include "agents/database/redis/session.h"
-#include "agents/database/redis/trial.h"
 #include "agents/database/report/settings.h"
+#include "agents/database/support/run_dir.h"
+
+#define NO_START "the server does not start with these settings: "
 
 static const char AGENTS[] =
     "@(bind|unixsocket|pidfile|?(tls-)port|replicaof|daemonize|supervised|"
     "shutdown-on-sigterm|@(master|primary)@(user|auth)|"
     "replica-@(ignore-*|read-only|announce-*)|min-replicas-to-write|repl-@("
     "backlog-ttl|diskless-sync-delay|diskless-load)|cluster-enabled)";
+
+/* Older files have the first spelling, which the server still accepts. */
+static const char *const old_names[][2] = {
+    {"slave", "replica"},
+    {"ziplist", "listpack"},
+    {"lua-time-limit", "busy-reply-threshold"}};
+
+enum { OLD_NAMES = sizeof old_names / sizeof old_names[0] };
+
+static bool respell(const char *name, const char *from, const char *to,
+                    char other[CONFIG_NAME_BYTES])
+{
+    const char *at = strstr(name, from);
+
+    if (at != NULL)
+        snprintf(other, CONFIG_NAME_BYTES, "%.*s%s%s", (int)(at - name), name,
+                 to, at + strlen(from));
+    return at != NULL;
+}
+
+static void name_of(const char *line, char name[CONFIG_NAME_BYTES])
+{
+    char given[CONFIG_NAME_BYTES];
+
+    config_step_name_of(line, given);
+    memcpy(name, given, sizeof given);
+    for (size_t i = 0; i < OLD_NAMES; i++)
+        respell(given, old_names[i][0], old_names[i][1], name);
+}
 
 static int locate(void *context, bool rules, struct config_file *file)
 {
@@ -52,8 +87,12 @@ static const char *find_refusal(const struct redis_session *redis,
         return "is not allowed, because the existing data depend on it";
     if (value == NULL)
         return "";
-    if (config_step_matches("*@(slave|ziplist)*", name))
-        return "is an old name: use the one with replica or listpack";
+    if (strcmp(name, "min-replicas-max-lag") == 0 && atoi(value) == 0)
+        return "must be above 0, or a primary that is cut off would go on "
+               "taking writes";
+    if (strcmp(name, "databases") == 0 &&
+        strtoul(value, NULL, 10) < redis->info.databases)
+        return "is less than the data use";
     if (strcmp(name, "client-output-buffer-limit") == 0 &&
         !config_step_matches("normal * @(replica|slave) * pubsub *", value))
         return "needs the limits of normal, replica and pubsub, in this order";
@@ -65,6 +104,72 @@ static const char *find_refusal(const struct redis_session *redis,
                ? "is less than the data need, so the primary would evict keys "
                  "or refuse writes"
                : "";
+}
+
+/* At a start, these lines replace the password that requirepass has set. */
+static void judge_password(const struct redis_session *redis,
+                           const struct argv *lines,
+                           struct config_setting *setting)
+{
+    const bool has_file = ocf_given(redis->ocf, REDIS_PASSWD_FILE);
+
+    if (setting->value == NULL && has_file)
+        return;
+    for (size_t i = 1; i < lines->count && setting->refusal.len == 0; i += 2) {
+        const char *line = lines->words[i], *place = lines->words[i - 1] + 2;
+
+        if (config_step_matches(
+                "user+([ \t])?([\"'])default?([\"'])?([ \t\r]*)", line))
+            buf_printf(
+                &setting->refusal,
+                "would be replaced at the next start by the user "
+                "default in %s. If that line only repeats the password "
+                "and grants all rights, remove it on every node; otherwise "
+                "change the password in both lines by hand",
+                place);
+        else if (config_step_matches("aclfile+([ \t])?([\"'])[!\"' \t\r]*",
+                                     line))
+            buf_printf(&setting->refusal,
+                       "would be replaced at the next start by the aclfile in "
+                       "%s: change the password in both files on every node "
+                       "by hand, and run ACL LOAD",
+                       place);
+    }
+    if (setting->refusal.len == 0 && has_file &&
+        config_step_matches("?(default)", redis->logins.admin.user) &&
+        strcmp(setting->value, redis->logins.admin.password) != 0)
+        buf_printf(&setting->refusal,
+                   "would lock the agent out at the next start: first write "
+                   "the new password to %s on every node",
+                   ocf_text(redis->ocf, REDIS_PASSWD_FILE));
+}
+
+static void warn(const struct redis_session *redis,
+                 struct config_setting *setting)
+{
+    const char *name = setting->name,
+               *value = setting->value != NULL ? setting->value : "";
+
+    if (strcmp(name, "appendonly") == 0 && redis->info.aof_enabled &&
+        strcasecmp(value, "yes") != 0)
+        buf_printf(&setting->warning,
+                   "Without appendonly, a power cut of all nodes loses the "
+                   "writes since the last dump.");
+    if (strcmp(name, "save") == 0 && setting->value != NULL && *value == '\0' &&
+        !redis->info.aof_enabled)
+        buf_printf(&setting->warning,
+                   "Without save and appendonly, a stop of all nodes loses the "
+                   "writes since the last dump.");
+    if (strcmp(name, "tls-auth-clients") == 0 &&
+        config_step_matches("?(yes)", value))
+        buf_printf(&setting->warning,
+                   "tls-auth-clients locks out clients without a certificate.");
+    if (strcmp(name, "requirepass") == 0)
+        buf_printf(&setting->warning,
+                   *value != '\0'
+                       ? "New connections of the user default need the new "
+                         "password at once."
+                       : "The user default will need no password.");
 }
 
 static int look(void *context, struct config_setting *setting)
@@ -91,10 +196,13 @@ static int look(void *context, struct config_setting *setting)
                find_refusal(redis, name, setting->value));
     list(redis, &lines);
     for (size_t i = lines.count; i > 1 && setting->place.len == 0; i -= 2) {
-        config_step_name_of(lines.words[i - 1], found);
+        name_of(lines.words[i - 1], found);
         if (strcmp(found, name) == 0)
             buf_printf(&setting->place, "%s", lines.words[i - 2] + 2);
     }
+    if (strcmp(name, "requirepass") == 0)
+        judge_password(redis, &lines, setting);
+    warn(redis, setting);
     argv_free(&lines);
     return 0;
 }
@@ -102,22 +210,53 @@ static int look(void *context, struct config_setting *setting)
 static int try_file(void *context, const char *path, const char *lines)
 {
     const struct redis_session *redis = context;
-    struct redis_trial trial = {.path = path, .acl = ""};
-    const bool good =
-        redis_config_flatten(path, redis->config.uid, &trial.config,
-                             &trial.flat, trial.fault) == 0 &&
-        redis_paths_find_refused(redis->ocf, &trial.config, trial.fault) ==
-            NULL &&
-        redis_trial_run(redis->ocf, &trial, redis->database->deadline_ms) ==
-            REDIS_ACCEPTED;
+    char fault[REDIS_CONFIG_WHY_BYTES];
 
     (void)lines;
-    buf_free(&trial.flat);
-    return !good &&
-           ORDER_STEP_FAIL(
-               "%s", *trial.fault != '\0'
-                         ? trial.fault
-                         : "the server does not start with these settings");
+    return !redis_accepted_try(redis->ocf, path, redis->database->deadline_ms,
+                               fault) &&
+           config_step_fail(NO_START, fault);
+}
+
+struct reading {
+    const char *name;
+    struct buf value;
+};
+
+static void read_directive(void *context, const char *directive,
+                           const char *rest)
+{
+    struct reading *reading = context;
+    char name[CONFIG_NAME_BYTES], word[REDIS_SETTING_BYTES];
+
+    name_of(directive, name);
+    if (strcmp(name, reading->name) != 0)
+        return;
+    if (strcmp(name, "save") != 0)
+        buf_reset(&reading->value);
+    while (redis_config_next_argument(&rest, word, sizeof word)) {
+        if (*word == '\0')
+            buf_reset(&reading->value);
+        buf_printf(&reading->value, "%s ", word);
+    }
+}
+
+static int foresee(void *context, const char *path, const struct argv *names,
+                   struct argv *values)
+{
+    const struct redis_session *redis = context;
+    char why[REDIS_CONFIG_WHY_BYTES];
+    int rc = 0;
+
+    for (size_t i = 0; rc == 0 && i < names->count; i++) {
+        struct reading reading = {.name = names->words[i]};
+
+        rc = redis_config_each(path, redis->config.uid, read_directive,
+                               &reading, why);
+        argv_add(values, "%s", buf_text(&reading.value));
+        buf_free(&reading.value);
+    }
+    return rc != 0 && ORDER_STEP_FAIL("%s", why);
 }
 
 static int set(void *context, const struct config_setting *setting)
@@ -125,6 +264,7 @@ static int set(void *context, const struct config_setting *setting)
     struct redis_session *redis = context;
     const char *value = setting->value;
     struct redis_trial files = {0};
+    char old[CONFIG_NAME_BYTES];
 
     if (value == NULL) {
         redis_config_read(redis_paths_config(redis->ocf), redis->config.uid,
@@ -132,19 +272,77 @@ static int set(void *context, const struct config_setting *setting)
         value = files.config.values[REDIS_SET_APPENDONLY];
     }
     if (!REDIS_COMMAND(redis->conn, "CONFIG", "SET", setting->name, value))
-        return ORDER_STEP_FAIL("%s", redis->conn->error);
+        return config_step_fail("", redis->conn->error);
     settings_note_applied(redis->ocf, setting->name);
+    for (size_t i = 0; i < OLD_NAMES; i++) {
+        if (respell(setting->name, old_names[i][1], old_names[i][0], old))
+            settings_note_applied(redis->ocf, old);
+    }
     return 0;
+}
+
+static int confirm(void *context)
+{
+    const struct redis_session *redis = context;
+    char text[RUN_DIR_NOTE_BYTES], fault[REDIS_CONFIG_WHY_BYTES];
+
+    if (*run_dir_read_note(redis->ocf, REDIS_NOTE_COPY, text) == '\0')
+        return 0;
+    redis_accepted_judge(redis->ocf, false, fault);
+    return config_step_fail(NO_START, *fault != '\0' ? fault : "see its log");
+}
+
+/* It connects as a standby would. With XX, the write is checked as any other, but changes nothing. */
+static void log_in(void *context)
+{
+    struct redis_session *redis = context;
+    const struct database *database = redis->database;
+    char why[REDIS_WHY_BYTES];
+    struct redis_endpoint own;
+    struct redis_conn *conn = NULL;
+
+    if (redis_endpoint_read(redis->conn, &redis->config, &own))
+        conn = redis_conn_open_tcp(
+            database_address(database, database->self), own.port,
+            own.encrypted ? &own.tls : NULL,
+            (struct redis_limits){ocf_now_ms() + CONFIG_LOGIN_MS, 0}, why);
+    else
+        snprintf(why, sizeof why, "%s", redis->conn->error);
+    explicit_bzero(&own, sizeof own);
+    if (conn == NULL) {
+        config_step_report("client", why);
+        return;
+    }
+    conn->renames[0] = &redis->renames;
+    const bool answers = redis_account_log_in(conn, &redis->logins, false) &&
+                         REDIS_COMMAND(conn, "PING");
+
+    config_step_report("client", answers ? "" : conn->error);
+    if (answers)
+        config_step_report(
+            "write",
+            !redis->info.master ||
+                    REDIS_COMMAND(conn, "SET", "hotwarm:none", "", "XX")
+                ? ""
+                : conn->error);
+    redis_conn_close(conn);
 }
 
 static int run(const struct order_call *call)
 {
-    static const struct config_driver driver = {" ",      NULL,
-                                                '"',      config_step_name_of,
-                                                locate,   connect_server,
-                                                list,     look,
-                                                try_file, set,
-                                                NULL,     NULL};
+    static const struct config_driver driver = {.equals = " ",
+                                                .quote = '"',
+                                                .cumulative = "save",
+                                                .name_of = name_of,
+                                                .locate = locate,
+                                                .connect = connect_server,
+                                                .list = list,
+                                                .look = look,
+                                                .try_file = try_file,
+                                                .foresee = foresee,
+                                                .log_in = log_in,
+                                                .set = set,
+                                                .confirm = confirm};
 
     return config_step_run(call, &driver);
 }

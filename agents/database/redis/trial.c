@@ -165,6 +165,11 @@ static void make_command(const struct ocf *ocf, const struct redis_trial *trial,
     /* Without a port, only this makes it read the TLS files. */
     if (atoi(trial->config.values[REDIS_SET_TLS_PORT]) != 0)
         argv_add_text(argv, "--tls-replication yes");
+    /* That demands an authority, which a server that verifies nobody may lack. */
+    if (atoi(trial->config.values[REDIS_SET_TLS_PORT]) != 0 &&
+        strcasecmp(trial->config.values[REDIS_SET_TLS_AUTH], "no") == 0 &&
+        !redis_config_replicates_with_tls(&trial->config))
+        argv_add_text(argv, "--tls-ca-cert-dir /");
     if (*trial->acl != '\0') {
         argv_add(argv, "--aclfile");
         argv_add(argv, "%s", trial->acl);
@@ -195,6 +200,12 @@ enum redis_verdict redis_trial_run(const struct ocf *ocf,
         launch_finish(&launch, until_ms) && launch.status != 128 + SIGKILL;
     if (trial->ended && read(ends[0], output, sizeof output - 1) > 0)
         verdict = read_verdict(trial, output);
+    snprintf(trial->last_line, sizeof trial->last_line, "%s",
+             trial->ended ? "it ends without a message" : "no answer in time");
+    for (char *rest = output, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        if (*line != '\0')
+            snprintf(trial->last_line, sizeof trial->last_line, "%s", line);
+    }
     smallfile_remove(&rundir, socket);
     explicit_bzero(output, sizeof output);
     argv_free(&argv);

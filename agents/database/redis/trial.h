@@ -23,6 +23,8 @@ struct redis_trial {
     struct buf flat;
     bool ended; /* the program has exited or crashed by itself */
     char fault[REDIS_CONFIG_WHY_BYTES]; /* "FILE line N: why" */
+    char last_line
+        [REDIS_CONFIG_WHY_BYTES]; /* of its output; it may quote a password */
 };
 
 enum redis_verdict redis_trial_run(const struct ocf *ocf,

@@ -10,6 +10,7 @@
 
 #include "agents/common/program.h"
 #include "agents/database/support/cluster_secret.h"
+#include "agents/database/support/config_secret.h"
 #include "agents/database/support/run_dir.h"
 #include "agents/database/support/smallfile.h"
 #include "lib/mem.h"
@@ -158,16 +159,13 @@ static bool is_same(const char *one, const char *other)
 
 static bool may_show(const struct setting *setting)
 {
-    static const char *const secrets[] = {
-        "*pass",  "*password", "*passwd*",  "*passphrase", "*auth", "*secret*",
-        "*token", "*salt",     "*[._-]key", "*[._-]pin",   NULL};
     double number;
 
     if (strlen(setting->value) > SHOWN_MAX ||
         fnmatch("*[[:cntrl:]]*", setting->value, 0) != FNM_NOMATCH)
         return false;
     return setting->value[0] == '\0' ||
-           (!settings_match(secrets, setting->name) &&
+           (!config_secret_is_name(setting->name) &&
             (setting->plain || read_number(setting->value, &number)));
 }
 

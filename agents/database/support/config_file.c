@@ -5,10 +5,12 @@
 #include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include "agents/common/as_user.h"
 #include "agents/common/runfile.h"
+#include "agents/database/support/config_secret.h"
 #include "agents/database/support/order_step.h"
 #include "lib/rootpath.h"
 
@@ -110,11 +112,51 @@ void config_file_split(const char *text, struct argv *lines)
     }
 }
 
+int config_file_capture(uid_t uid, const char *input, const char *const *argv,
+                        struct buf *output)
+{
+    const int fd = memfd_create("output", MFD_CLOEXEC),
+              own = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 3);
+    char bytes[4096];
+    int rc = 127;
+
+    fflush(stdout);
+    if (fd >= 0 && own >= 0 && dup2(fd, STDOUT_FILENO) >= 0) {
+        rc = order_step_run(uid, input, argv);
+        dup2(own, STDOUT_FILENO);
+        lseek(fd, 0, SEEK_SET);
+        for (ssize_t len; (len = read(fd, bytes, sizeof bytes)) > 0;)
+            buf_bytes(output, bytes, (size_t)len);
+    } else {
+        order_step_say("cannot run %s: %s", *argv, strerror(errno));
+    }
+    if (fd >= 0)
+        close(fd);
+    if (own >= 0)
+        close(own);
+    return rc;
+}
+
 int config_file_print_difference(const struct config_file *file,
                                  const char *text)
 {
-    return ORDER_STEP_RUN(file->uid, text, "/usr/bin/diff", "--text",
-                          "--ignore-trailing-space", "--unchanged-line-format=",
-                          "--old-line-format=-\t%l\n",
-                          "--new-line-format=+\t%l\n", file->real, "-") > 1;
+    struct buf output = {0};
+    struct argv lines = {0};
+    const int rc = config_file_capture(
+        file->uid, text,
+        (const char *const[]){
+            "/usr/bin/diff", "--text", "--ignore-trailing-space",
+            "--unchanged-line-format=", "--old-line-format=-%l\n",
+            "--new-line-format=+%l\n", file->real, "-", NULL},
+        &output);
+
+    config_file_split(buf_text(&output), &lines);
+    for (size_t i = 0; i < lines.count; i++) {
+        buf_reset(&output);
+        config_secret_hide(lines.words[i] + 1, &output);
+        printf("%c\t%s\n", *lines.words[i], buf_text(&output));
+    }
+    argv_free(&lines);
+    buf_free(&output);
+    return rc > 1;
 }

@@ -30,7 +30,11 @@ int config_file_write(const struct config_file *file, const char *suffix,
 
 void config_file_split(const char *text, struct argv *lines);
 
-/* Prints "-\tLINE" and "+\tLINE" for what `text` would change. Returns as the first two. */
+/* As order_step_run, but appends the program's output. */
+int config_file_capture(uid_t uid, const char *input, const char *const *argv,
+                        struct buf *output);
+
+/* Prints "-\tLINE" and "+\tLINE" for what `text` would change, without secrets. Returns as the first two. */
 int config_file_print_difference(const struct config_file *file,
                                  const char *text);
 

@@ -6,6 +6,7 @@
 
 #include "agents/common/callback.h"
 #include "agents/common/paths.h"
+#include "agents/database/support/config_secret.h"
 #include "agents/database/support/durable.h"
 #include "agents/database/support/run_dir.h"
 
@@ -21,6 +22,10 @@ struct job {
     struct config_file file;
     struct config_setting setting;
     struct buf edited, added;
+    struct argv names; /* of the added lines */
+    bool
+        grouped; /* the last edit has left a line of that name under another heading */
+    struct buf refusals, remedies;
     struct buf
         kept; /* ID, the text, and NAME=VALUE for each word; each is ended by NUL */
     char kept_name[NAME_MAX];
@@ -39,6 +44,27 @@ void config_step_name_of(const char *line, char name[CONFIG_NAME_BYTES])
         *name = (char)tolower((unsigned char)*name);
 }
 
+void config_step_report(const char *check, const char *why)
+{
+    struct buf line = {0};
+
+    config_secret_hide(*why != '\0' ? why : "ok", &line);
+    printf("%s %s\n", check, buf_text(&line));
+    buf_free(&line);
+}
+
+int config_step_fail(const char *lead, const char *message)
+{
+    struct buf line = {0};
+
+    config_secret_hide(message, &line);
+    for (char *at = buf_text(&line); (at = strstr(at, TRIAL)) != NULL;)
+        memmove(at, at + strlen(TRIAL), strlen(at + strlen(TRIAL)) + 1);
+    order_step_say("%s%s", lead, (const char *)line.data);
+    buf_free(&line);
+    return 1;
+}
+
 static struct config_setting *take(struct job *job, const char *word)
 {
     struct config_setting *setting = &job->setting;
@@ -46,6 +72,8 @@ static struct config_setting *take(struct job *job, const char *word)
     buf_free(&setting->running);
     buf_free(&setting->place);
     buf_free(&setting->refusal);
+    buf_free(&setting->remedy);
+    buf_free(&setting->warning);
     *setting = (struct config_setting){
         .value = strchr(word, '=') != NULL ? strchr(word, '=') + 1 : NULL};
     job->driver->name_of(word, setting->name);
@@ -69,23 +97,49 @@ static void add_line(const struct job *job, struct buf *text)
 {
     const char quote = job->driver->quote;
 
+    if (job->driver->cumulative != NULL && *job->setting.value != '\0' &&
+        config_step_matches(job->driver->cumulative, job->setting.name))
+        buf_printf(text, "%s%s%c%c\n", job->setting.name, job->driver->equals,
+                   quote, quote);
     buf_printf(text, "%s%s%c", job->setting.name, job->driver->equals, quote);
     for (const char *at = job->setting.value; *at != '\0'; at++)
         buf_printf(text, *at == quote || *at == '\\' ? "\\%c" : "%c", *at);
     buf_printf(text, "%c\n", quote);
 }
 
-/* The new line takes the place of the first old one that no `include` follows. */
+/* The number of lines up to the last one that stays, and might set the name. */
+static size_t count_rivals(struct job *job, const struct argv *lines)
+{
+    const struct config_driver *driver = job->driver;
+    char name[CONFIG_NAME_BYTES];
+    bool other = false;
+    size_t count = 0;
+
+    job->grouped = false;
+    for (size_t i = 0; i < lines->count; i++) {
+        const char *line = lines->words[i] + strspn(lines->words[i], " \t");
+
+        driver->name_of(line, name);
+        if (*line == '[' && driver->groups != NULL)
+            other = strstr(line, driver->heading) != line &&
+                    config_step_matches(driver->groups, line);
+        const bool rival = other && strcasecmp(name, job->setting.name) == 0;
+
+        job->grouped |= rival;
+        if (rival || config_step_matches("*([ \t!])include*", line))
+            count = i + 1;
+    }
+    return count;
+}
+
+/* The new line takes the place of the first old one that no rival follows. */
 static void edit_setting(struct job *job, const struct argv *lines)
 {
     bool wanted = job->setting.value != NULL,
          ours = job->driver->heading == NULL;
+    const size_t free_from = count_rivals(job, lines);
     char name[CONFIG_NAME_BYTES];
-    size_t free_from = lines->count;
 
-    while (free_from > 0 && !config_step_matches("*([ \t!])include*",
-                                                 lines->words[free_from - 1]))
-        free_from--;
     for (size_t i = 0; i < lines->count; i++) {
         const char *line = lines->words[i] + strspn(lines->words[i], " \t");
 
@@ -181,49 +235,103 @@ static int show(struct job *job)
          rc == 0 && name != NULL && *name != NULL &&
          (rc = look(job, *name)) == 0;
          name++) {
-        const bool hidden =
-            all &&
-            config_step_matches("*@(pass|password|auth|conninfo|secret|token)",
-                                setting->name);
+        struct buf shown = {0};
 
+        ocf_one_line(buf_text(&setting->running), setting->running.len);
+        config_secret_hide(buf_text(&setting->running), &shown);
         if (setting->known)
             printf("%s\t%s\t%s\n", setting->name,
-                   hidden ? "(hidden)"
-                          : ocf_one_line(buf_text(&setting->running),
-                                         setting->running.len),
+                   !all ? buf_text(&setting->running)
+                   : config_secret_is_name(setting->name) ? CONFIG_SECRET_HIDDEN
+                                                          : buf_text(&shown),
                    buf_text(&setting->place));
         else if (!all)
             rc = ORDER_STEP_FAIL("the server has no setting %s", setting->name);
+        buf_free(&shown);
     }
     argv_free(&names);
     return rc;
 }
 
-static int check_setting(struct job *job, bool changed)
+/* All refusals are reported at once. */
+#define REFUSE(job, format, ...)                                               \
+    buf_printf(&(job)->refusals, "%s" format,                                  \
+               (job)->refusals.len > 0 ? "; " : "", __VA_ARGS__)
+
+static bool is_refused(struct job *job, bool changed)
 {
     struct config_setting *setting = &job->setting;
-    const char *name = setting->name, *place = buf_text(&setting->place);
+    const char *name = setting->name;
     const bool resets = setting->value == NULL;
 
     if (setting->refusal.len > 0)
-        return ORDER_STEP_FAIL("%s %s", name, buf_text(&setting->refusal));
-    if (resets && !changed && *place != '\0')
-        return ORDER_STEP_FAIL("%s is set in %s, an included file or another "
-                               "section: set another value instead",
-                               name, place);
-    if (!setting->known && !(resets && changed))
-        return ORDER_STEP_FAIL("the server has no setting %s", name);
-    if (*place != '\0' && strstr(place, job->file.path) != place)
-        printf("note\t%s is also set in %s, which %s counts.\n", name, place,
+        REFUSE(job, "%s %s", name, buf_text(&setting->refusal));
+    else if (resets && !changed && setting->place.len > 0)
+        REFUSE(job,
+               "%s is set in %s, an included file or another section: set "
+               "another value instead",
+               name, buf_text(&setting->place));
+    else if (!setting->known && !(resets && changed))
+        REFUSE(job, "the server has no setting %s", name);
+    else
+        return false;
+    if (setting->remedy.len > 0)
+        buf_printf(&job->remedies, " %s;", buf_text(&setting->remedy));
+    return true;
+}
+
+static void check_setting(struct job *job, bool changed)
+{
+    struct config_setting *setting = &job->setting;
+    const char *name = setting->name, *place = buf_text(&setting->place);
+    const bool resets = setting->value == NULL,
+               included = strstr(place, job->file.path) != place;
+
+    if (is_refused(job, changed))
+        return;
+    if (*place != '\0' && (included || job->grouped))
+        printf("note\t%s is also set in %s, which %s counts.\n", name,
+               included ? place : "another section",
                resets ? "still" : "no longer");
     if (!resets && config_step_matches("'*'", setting->value))
         printf("note\tThe quotes become part of the value of %s.\n", name);
+    if (setting->warning.len > 0 && !is_in_force(setting))
+        printf("warning\t%s\n", buf_text(&setting->warning));
     if (setting->restarts && (changed || setting->pending) &&
         !is_in_force(setting))
         printf("restart\t%s\n", name);
-    if (!resets)
+    if (!resets) {
         add_line(job, &job->added);
-    return 0;
+        argv_add(&job->names, "%s", name);
+    }
+}
+
+/* The server may know a setting by other names too. So it must read the same values as if the new lines
+ * were the last ones. */
+static int try_values(struct job *job, const char *path, const char *text)
+{
+    const struct config_driver *driver = job->driver;
+    struct argv read = {0}, wanted = {0};
+    struct buf repeated = {0};
+
+    buf_printf(&repeated, "%s\n%s\n%s", text,
+               driver->heading != NULL ? driver->heading : "",
+               buf_text(&job->added));
+    int rc = driver->foresee(job->context, path, &job->names, &read) != 0 ||
+             config_file_write(&job->file, TRIAL, buf_text(&repeated)) != 0 ||
+             driver->foresee(job->context, path, &job->names, &wanted) != 0;
+
+    for (size_t i = 0; rc == 0 && i < read.count && i < wanted.count; i++) {
+        if (strcmp(read.words[i], wanted.words[i]) != 0)
+            rc = ORDER_STEP_FAIL("a later line of %s sets %s under another "
+                                 "name, and would win at the next start: "
+                                 "remove that line",
+                                 job->file.path, job->names.words[i]);
+    }
+    argv_free(&read);
+    argv_free(&wanted);
+    buf_free(&repeated);
+    return rc;
 }
 
 static int try_text(struct job *job, const char *text)
@@ -234,7 +342,8 @@ static int try_text(struct job *job, const char *text)
     const int rc =
         config_file_write(&job->file, TRIAL, text) != 0 ||
         job->driver->try_file(job->context, path,
-                              job->rules ? NULL : buf_text(&job->added)) != 0;
+                              job->rules ? NULL : buf_text(&job->added)) != 0 ||
+        (job->names.count > 0 && try_values(job, path, text) != 0);
     config_file_write(&job->file, TRIAL, NULL);
     return rc;
 }
@@ -247,11 +356,19 @@ static int check(struct job *job)
     for (const char *const *word = job->words; *word != NULL; word++) {
         if (job->rules)
             edit(job, text, *word);
-        else if (look(job, *word) != 0 ||
-                 check_setting(job, edit(job, text, *word)) != 0)
+        else if (look(job, *word) != 0)
             return 1;
+        else
+            check_setting(job, edit(job, text, *word));
         text = buf_text(&job->edited);
     }
+    if (job->refusals.len > 0)
+        return ORDER_STEP_FAIL(
+            "%s%s%s", buf_text(&job->refusals),
+            job->remedies.len > 0
+                ? ". Run each statement there by itself, without a reload:"
+                : "",
+            buf_text(&job->remedies));
     if (strcmp(job->verb, "add") == 0)
         puts("note\tThe first rule that matches counts. --first puts this one "
              "before the others.");
@@ -399,6 +516,8 @@ static int run(struct job *job, const char *step)
         return change(job, strcmp(step, "undo") == 0);
     if (job->driver->connect(job->context) != 0)
         return 1;
+    if (strcmp(step, "login") == 0)
+        return job->driver->log_in(job->context), 0;
     return strcmp(step, "show") == 0    ? show(job)
            : strcmp(step, "check") == 0 ? check(job)
            : strcmp(step, "keep") == 0  ? keep(job)
@@ -430,6 +549,9 @@ int config_step_run(const struct order_call *call,
     buf_free(&job.file.text);
     buf_free(&job.edited);
     buf_free(&job.added);
+    argv_free(&job.names);
+    buf_free(&job.refusals);
+    buf_free(&job.remedies);
     buf_free(&job.kept);
     return rc != 0;
 }

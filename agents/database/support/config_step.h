@@ -7,15 +7,18 @@
  *      config-show      prints NAME, VALUE and PLACE with tabs between them
  *      config-read      prints the file; also without a server, as the next
  *      config-copy      prints how WORD differs from it, and replaces it unless ID is "". "back": no checks
- *      config-check     tries an edited copy. Prints the lines file, -, +, note and restart
+ *      config-check     tries an edited copy. Prints the lines file, -, +, note, warning and restart
  *      config-keep      saves the file and the values in force, in STATE_DIR/RESOURCE.config
  *      config-apply     replaces the file, and changes what needs no restart
  *      config-confirm   after a restart: the server works with that file
+ *      config-login     logs in over TCP. Prints "client", "standby" and "write", each with "ok" or why not
  *      config-undo      as config-apply, with what was saved; also without a server
  *      config-end       removes what was saved
  *
  * INVARIANTS (tests/ocf/run-config)
  *   A file that somebody else has changed since config-keep is not overwritten.
+ *   config-check passes only if the server accepts the whole edited configuration, and takes each new
+ *   value from it.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_SUPPORT_CONFIG_STEP_H
 #define HOTWARM_AGENTS_DATABASE_SUPPORT_CONFIG_STEP_H
@@ -23,7 +26,7 @@
 #include "agents/database/support/config_file.h"
 #include "agents/database/support/order_step.h"
 
-enum { CONFIG_NAME_BYTES = 512 };
+enum { CONFIG_NAME_BYTES = 512, CONFIG_LOGIN_MS = 15000 };
 
 struct config_setting {
     char name[CONFIG_NAME_BYTES];
@@ -32,6 +35,9 @@ struct config_setting {
     /* Set by `look`. */
     struct buf running, place; /* "FILE line N" of the line that counts */
     struct buf refusal;        /* completes "NAME " */
+    struct buf remedy;         /* a statement that ends the refusal */
+    struct buf
+        warning; /* a sentence: what the new value destroys or locks out */
     bool known, restarts, pending;
 };
 
@@ -42,6 +48,10 @@ struct config_driver {
     /* A line is NAME, `equals`, and the quoted value. `heading`, if any, begins the server's lines. */
     const char *equals, *heading;
     char quote;
+
+    /* Patterns, or NULL: other headings that the server may read, and the names whose lines add up
+     * until one has no value. */
+    const char *groups, *cumulative;
 
     /* The name in a line, as `look` wants it. */
     void (*name_of)(const char *line, char name[CONFIG_NAME_BYTES]);
@@ -54,8 +64,16 @@ struct config_driver {
     void (*list)(void *context, struct argv *names); /* those in the files */
     int (*look)(void *context, struct config_setting *setting);
 
-    /* `path` is the edited copy, and `lines` are the new ones; NULL for rules. With "", it needs no connection. */
+    /* `path` is the edited copy: the file's path and a suffix with one dot.
+     * `lines` are the new ones; NULL for rules. With "", it may lack a connection. */
     int (*try_file)(void *context, const char *path, const char *lines);
+
+    /* Adds a line to `values` for each name: what a start with that copy would read, in any spelling. */
+    int (*foresee)(void *context, const char *path, const struct argv *names,
+                   struct argv *values);
+
+    /* Calls config_step_report for each check. */
+    void (*log_in)(void *context);
 
     /* Each may be NULL. `set` is for one that needs no restart. */
     int (*set)(void *context, const struct config_setting *setting);
@@ -65,6 +83,12 @@ struct config_driver {
 
 int config_step_run(const struct order_call *call,
                     const struct config_driver *driver);
+
+/* For `log_in`. `why` is "" if the check has passed. */
+void config_step_report(const char *check, const char *why);
+
+/* Fails as a step does, with a server's message that may quote a secret. */
+int config_step_fail(const char *lead, const char *message);
 
 /* The line's first word, in lower case. */
 void config_step_name_of(const char *line, char name[CONFIG_NAME_BYTES]);

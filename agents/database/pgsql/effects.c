@@ -1,0 +1,198 @@
+#include "agents/database/pgsql/effects.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agents/database/support/config_file.h"
+#include "agents/database/support/order_step.h"
+#include "lib/mem.h"
+
+/* --- settings --- */
+
+#define ORIGINS                                                                \
+    "SELECT external_id FROM pg_replication_origin_status WHERE v::int < "     \
+    "(SELECT count(*) FROM pg_replication_origin_status)"
+#define SUBSCRIPTIONS(spare)                                                   \
+    "SELECT subname FROM pg_subscription WHERE subenabled AND v::int < "       \
+    "(SELECT count(*) + " spare " FROM pg_subscription WHERE subenabled)"
+
+/* Each query gets the new value as `v`, and lists what that would harm. */
+static const struct effect {
+    const char *name, *sql, *text;
+    bool refuses;
+} effects[] = {
+    {"default_transaction_read_only",
+     "SELECT 'the primary would take no writes' WHERE v::bool",
+     "is not allowed", true},
+    {"max_prepared_transactions",
+     "SELECT gid FROM pg_prepared_xacts WHERE v::int < (SELECT count(*) FROM "
+     "pg_prepared_xacts)",
+     "is too low for the prepared transactions", true},
+    {"max_replication_slots",
+     ORIGINS " AND current_setting('server_version_num')::int < 180000",
+     "is too low for the replication origins", true},
+    {"max_active_replication_origins", ORIGINS,
+     "is too low for the replication origins", true},
+    {"max_logical_replication_workers", SUBSCRIPTIONS("0"),
+     "stops some of these subscriptions", false},
+    {"max_worker_processes", SUBSCRIPTIONS("1"),
+     "stops some of these subscriptions", false},
+    {"max_slot_wal_keep_size",
+     "SELECT slot_name FROM pg_replication_slots WHERE CASE WHEN NOT "
+     "pg_is_in_recovery() AND v::int >= 0 THEN pg_current_wal_lsn() - "
+     "restart_lsn > v::numeric * 1048576 END",
+     "can invalidate these slots at the next checkpoint", false},
+    {"max_connections",
+     "SELECT count(*) || ' are connected' FROM pg_stat_activity WHERE "
+     "backend_type = 'client backend' HAVING count(*) + current_setting("
+     "'superuser_reserved_connections')::int >= v::int",
+     "leaves no room for a new client", false},
+    {"shared_preload_libraries",
+     "SELECT regexp_split_to_table(current_setting('shared_preload_libraries'"
+     "), '[\", ]+') EXCEPT SELECT regexp_split_to_table(v || ',', '[\", ]+')",
+     "no longer loads", false},
+    {"ssl",
+     "SELECT DISTINCT unnest(user_name) FROM pg_hba_file_rules WHERE type = "
+     "'hostssl' AND auth_method <> 'reject' AND user_name[1] !~ '^hotwarm' "
+     "AND database <> '{replication,postgres}' AND NOT v::bool",
+     "= off ends the hostssl rules of pg_hba.conf for these users", false}};
+
+int pgsql_effects_read(const struct pgsql_paths *paths, const char *path,
+                       const char *name, struct buf *value)
+{
+    struct buf output = {0};
+    struct argv argv = {0};
+
+    argv_add(&argv, "%s/postgres", paths->bin);
+    ARGV_ADD(&argv, "-C", name, "-D", paths->data, "--log-min-messages=fatal");
+    argv_add(&argv, "--config-file=%s", path);
+    argv_add(&argv, "--data-directory=%s", paths->data);
+    const int rc = config_file_capture(
+        paths->dir.uid, NULL, (const char *const *)argv.words, &output);
+
+    buf_printf(value, "%.*s", (int)strcspn(buf_text(&output), "\n"),
+               buf_text(&output));
+    argv_free(&argv);
+    buf_free(&output);
+    return rc;
+}
+
+static int judge(struct pgsql_conn *conn, const struct effect *effect,
+                 const char *value)
+{
+    char *quoted = mem_calloc(2, strlen(value) + 2);
+    const bool answered = pgsql_conn_query(
+        conn,
+        "SELECT string_agg(item::text, ', ' ORDER BY item) AS list FROM "
+        "CAST(%s AS text) v, LATERAL (%s) harm (item)",
+        pgsql_conn_quote(value, quoted), effect->sql);
+    const char *list = pgsql_conn_text(conn, "list");
+
+    free(quoted);
+    if (!answered)
+        return ORDER_STEP_FAIL("cannot check %s: %s", effect->name,
+                               pgsql_conn_error(conn));
+    if (*list != '\0' && effect->refuses)
+        return ORDER_STEP_FAIL("%s %s: %s", effect->name, effect->text, list);
+    if (*list != '\0')
+        printf("warning\t%s %s: %s.\n", effect->name, effect->text, list);
+    return 0;
+}
+
+/* The present file may have an error, which the change repairs. */
+static bool keeps_value(const struct pgsql_paths *paths, const char *present,
+                        const char *name, const char *value)
+{
+    struct buf old = {0};
+    const bool same = pgsql_effects_read(paths, present, name, &old) == 0 &&
+                      strcmp(buf_text(&old), value) == 0;
+
+    buf_free(&old);
+    return same;
+}
+
+int pgsql_effects_check_settings(const struct pgsql_session *session,
+                                 const char *path, const char *present)
+{
+    struct buf value = {0};
+    int rc = 0;
+
+    for (size_t i = 0; rc == 0 && i < sizeof effects / sizeof effects[0]; i++) {
+        const char *name = effects[i].name;
+
+        if (!PGSQL_CONN_HOLDS(session->conn,
+                              "current_setting('%s', true) IS NOT NULL", name))
+            continue;
+        buf_reset(&value);
+        rc = pgsql_effects_read(&session->paths, path, name, &value);
+        if (rc == 0 &&
+            !keeps_value(&session->paths, present, name, buf_text(&value)))
+            rc = judge(session->conn, &effects[i], buf_text(&value));
+    }
+    buf_free(&value);
+    return rc;
+}
+
+/* --- rules --- */
+
+/* Takes the path. A line with quotes, a continuation or an inclusion is `vague`. */
+#define RULES                                                                  \
+    "WITH rule AS (SELECT n, f[1] AS type, string_to_array(f[2], ',') AS "     \
+    "dbs, string_to_array(f[3], ',') AS users, f[4] AS address, CASE WHEN "    \
+    "f[4] ~ '^[0-9a-fA-F:.]+/[0-9]+$' AND NOT vague THEN f[4]::inet END AS "   \
+    "net, f[5] = 'reject' AND NOT vague AS rejects, vague FROM "               \
+    "regexp_split_to_table(encode(pg_read_binary_file(%s), 'escape'), '\\n') " \
+    "WITH ORDINALITY t (line, n), btrim(regexp_replace(line, '#.*', ''), "     \
+    "E' \\t\\r') bare, regexp_split_to_array(bare, '\\s+') f, textregexeq("    \
+    "bare, '[\"\\\\]|,\\s|^include') vague WHERE bare ~ '^(host|include)' OR " \
+    "vague) "
+
+/* Whether a rule may admit the client `c` before one certainly rejects it. */
+#define ADMITTED                                                               \
+    "coalesce((SELECT NOT coalesce(rejects, false) FROM rule WHERE vague OR "  \
+    "CASE WHEN rejects THEN type = 'host' AND dbs && ARRAY['all', c.db] AND "  \
+    "users && ARRAY['all', c.name] AND (address = 'all' OR c.address <<= "     \
+    "net) ELSE (dbs && ARRAY['all', c.db] OR dbs::text ~ '[@/]|same') AND "    \
+    "(users && ARRAY['all', c.name] OR users::text ~ '[@/+]') AND "            \
+    "coalesce(c.address <<= net, true) END ORDER BY n LIMIT 1), false)"
+
+static bool ask(struct pgsql_conn *conn, const char *path)
+{
+    char quoted[2 * PATH_MAX + 64];
+
+    return pgsql_conn_query(
+        conn,
+        RULES
+        "SELECT (SELECT string_agg(DISTINCT format('%%s to %%s from %%s', "
+        "name, "
+        "db, host(address)), ', ') FROM (SELECT usename::text, datname::text, "
+        "client_addr FROM pg_stat_activity WHERE backend_type = 'client "
+        "backend' AND client_addr IS NOT NULL AND usename !~ '^hotwarm' AND "
+        "application_name !~ '^hotwarm') c (name, db, address) WHERE "
+        "NOT " ADMITTED ") AS refused, coalesce((SELECT NOT coalesce(rejects, "
+        "false) FROM rule WHERE rejects IS NOT TRUE OR type = 'host' AND dbs = "
+        "'{all}' AND users = '{all}' AND address IN ('all', '0.0.0.0/0') ORDER "
+        "BY n LIMIT 1), false)::int AS admits",
+        pgsql_conn_quote(path, quoted));
+}
+
+int pgsql_effects_check_rules(const struct pgsql_session *session,
+                              const char *path, const char *present)
+{
+    struct pgsql_conn *conn = session->conn;
+    const bool admitted =
+        ask(conn, present) && pgsql_conn_number(conn, "admits") == 1;
+
+    if (!ask(conn, path))
+        return ORDER_STEP_FAIL("cannot compare the rules with the clients: %s",
+                               pgsql_conn_error(conn));
+    if (admitted && pgsql_conn_number(conn, "admits") == 0)
+        return ORDER_STEP_FAIL("these rules would lock out every client that "
+                               "uses TCP: keep a rule that admits one");
+    if (*pgsql_conn_text(conn, "refused") != '\0')
+        printf("warning\tThese connected clients could not log in again: %s.\n",
+               pgsql_conn_text(conn, "refused"));
+    return 0;
+}

@@ -1,0 +1,19 @@
+/* config_secret: which settings hold a secret, for all that prints them. */
+#ifndef HOTWARM_AGENTS_DATABASE_SUPPORT_CONFIG_SECRET_H
+#define HOTWARM_AGENTS_DATABASE_SUPPORT_CONFIG_SECRET_H
+
+#include <stdbool.h>
+
+#include "lib/buf.h"
+
+#define CONFIG_SECRET_HIDDEN "(hidden)"
+
+/* Whether the name suggests one. */
+bool config_secret_is_name(const char *name);
+
+/* Appends the first line of `text`, which may be a line of any server's file, a value or a message.
+ * CONFIG_SECRET_HIDDEN replaces what follows such a name, a URL's user, or the first password of a
+ * Redis account. */
+void config_secret_hide(const char *text, struct buf *shown);
+
+#endif
