@@ -600,6 +600,18 @@ static int await_work(struct config_change *change)
     return code;
 }
 
+/* Whether a standby lacks a setting or a rule of the primary's. */
+static bool is_unlike(const struct group *group)
+{
+    TREE_EACH (member, group->tree, "members") {
+        TREE_EACH (defect, member, "defects") {
+            if (strstr(tree_get_text(defect, "text"), "unlike the primary"))
+                return true;
+        }
+    }
+    return false;
+}
+
 /* Each node's monitor looks at its server again. The status then has the new settings too. */
 static int verify(struct config_change *change)
 {
@@ -610,6 +622,9 @@ static int verify(struct config_change *change)
     fflush(stdout);
     group_read_now(&group, order->call, order->name, false);
     reports_refresh(&group, order->call->run_dir, true);
+    /* A standby may have compared itself with what the primary had before. */
+    for (int i = 0; i < 2 && is_unlike(&group); i++)
+        reports_refresh(&group, order->call->run_dir, true);
     int code = await_work(change);
 
     if (code == COMMAND_GOOD)

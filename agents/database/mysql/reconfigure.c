@@ -431,7 +431,9 @@ static int try_file(void *context, const char *path, const char *lines)
                                    error);
     unlink(trial);
     argv_free(&overrides);
-    return rc != 0 && config_step_fail(NO_START, error);
+    return rc != 0 && config_step_fail(NO_START, strchr(error, '[') != NULL
+                                                     ? strchr(error, '[')
+                                                     : error);
 }
 
 /* The value in the table that ends the server's help; "" for a plugin's option. */

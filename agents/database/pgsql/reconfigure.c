@@ -95,7 +95,7 @@ static void refuse_altered(struct config_setting *setting)
 }
 
 static void note_own_values(struct pgsql_conn *conn, const char *quoted_name,
-                            const struct config_setting *setting)
+                            struct config_setting *setting)
 {
     if (pgsql_conn_query(
             conn,
@@ -106,8 +106,8 @@ static void note_own_values(struct pgsql_conn *conn, const char *quoted_name,
             "1)) = %s",
             quoted_name) &&
         *pgsql_conn_text(conn, "list") != '\0')
-        printf("note\t%s keeps its own value for: %s.\n", setting->name,
-               pgsql_conn_text(conn, "list"));
+        buf_printf(&setting->notes, "note\t%s keeps its own value for: %s.\n",
+                   setting->name, pgsql_conn_text(conn, "list"));
 }
 
 static int look(void *context, struct config_setting *setting)
@@ -127,17 +127,18 @@ static int look(void *context, struct config_setting *setting)
     setting->known = pgsql_conn_number(conn, "known") == 1;
     if (setting->known && value != NULL &&
         *pgsql_conn_text(conn, "name") == '\0')
-        printf("note\tNo loaded library knows %s, so its spelling is not "
-               "checked.\n",
-               name);
-    /* The command shows only the notes of config-check. */
+        buf_printf(&setting->notes,
+                   "note\tNo loaded library knows %s, so its spelling is not "
+                   "checked.\n",
+                   name);
     if (ocf_given(session->ocf, PGSQL_BACKUP_EVERY) &&
         (value == NULL ? config_step_matches("archive_@(mode|command)", name)
          : strcmp(name, "archive_mode") == 0
              ? !config_step_matches("@(on|always)", value)
              : strcmp(name, "archive_command") == 0 &&
                    strstr(value, "pgbackrest") == NULL))
-        printf("note\tWithout the present %s, backups will fail.\n", name);
+        buf_printf(&setting->notes,
+                   "note\tWithout the present %s, backups will fail.\n", name);
     setting->restarts = pgsql_conn_number(conn, "restarts") == 1 || commits;
     setting->pending = pgsql_conn_number(conn, "pending_restart") == 1;
     if (pgsql_conn_number(conn, "passed") == 1 ||

@@ -35,7 +35,7 @@ static size_t word_length(const char *at)
 /* How much of the line comes before a secret. A name that is part of a path is none. */
 static size_t open_length(const char *line)
 {
-    const bool account = matches("*([ \t#])user[ \t]*", line);
+    const bool account = matches("*([ \t#])user+([ \t])[!= \t]*", line);
     char word[128];
 
     for (size_t at = 0, len; line[at] != '\0'; at += len > 0 ? len : 1) {
@@ -46,7 +46,7 @@ static size_t open_length(const char *line)
             rest[strspn(rest, " \t\r")] != '\0')
             return at + len;
         if (matches("://*([!/@: ]):*@*", rest))
-            return at + len + strcspn(rest + 1, ":") + 2;
+            return at + len + strcspn(rest + 1, ":") + 1;
         if (account && len > 0 &&
             matches("*([! \t])+([ \t])?([\"'])[<>#!]*", rest))
             return at + len + strcspn(rest, " \t");

@@ -46,11 +46,8 @@ void config_step_name_of(const char *line, char name[CONFIG_NAME_BYTES])
 
 void config_step_report(const char *check, const char *why)
 {
-    struct buf line = {0};
-
-    config_secret_hide(*why != '\0' ? why : "ok", &line);
-    printf("%s %s\n", check, buf_text(&line));
-    buf_free(&line);
+    printf("%s %.*s\n", check, *why != '\0' ? (int)strcspn(why, "\n") : 2,
+           *why != '\0' ? why : "ok");
 }
 
 int config_step_fail(const char *lead, const char *message)
@@ -74,6 +71,7 @@ static struct config_setting *take(struct job *job, const char *word)
     buf_free(&setting->refusal);
     buf_free(&setting->remedy);
     buf_free(&setting->warning);
+    buf_free(&setting->notes);
     *setting = (struct config_setting){
         .value = strchr(word, '=') != NULL ? strchr(word, '=') + 1 : NULL};
     job->driver->name_of(word, setting->name);
@@ -295,6 +293,7 @@ static void check_setting(struct job *job, bool changed)
                resets ? "still" : "no longer");
     if (!resets && config_step_matches("'*'", setting->value))
         printf("note\tThe quotes become part of the value of %s.\n", name);
+    fputs(buf_text(&setting->notes), stdout);
     if (setting->warning.len > 0 && !is_in_force(setting))
         printf("warning\t%s\n", buf_text(&setting->warning));
     if (setting->restarts && (changed || setting->pending) &&

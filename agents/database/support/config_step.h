@@ -37,7 +37,8 @@ struct config_setting {
     struct buf refusal;        /* completes "NAME " */
     struct buf remedy;         /* a statement that ends the refusal */
     struct buf
-        warning; /* a sentence: what the new value destroys or locks out */
+        warning;      /* a sentence: what the new value destroys or locks out */
+    struct buf notes; /* lines "note\tTEXT" for config-check */
     bool known, restarts, pending;
 };
 
