@@ -22,6 +22,7 @@
 /* Notes. Those for a node are "1" or "". */
 #define ID "config-id"
 #define UNDOES "config-undoes"
+#define UNLIKE "config-unlike" /* count_unlike before the change */
 #define WORD(i) RULES_FORMAT("config-word-%zu", i)
 #define OF(what, node)                                                         \
     record_store_key((char[GROUP_KEY_BYTES]){0}, "config-%s", what, node)
@@ -286,6 +287,19 @@ static bool works(const struct group *group, const char *node)
                       "health"));
 }
 
+/* The settings and rules of the primary that standbys lack. */
+static uint64_t count_unlike(const struct group *group)
+{
+    uint64_t count = 0;
+
+    TREE_EACH (member, group->tree, "members") {
+        TREE_EACH (defect, member, "defects")
+            count += strstr(tree_get_text(defect, "text"),
+                            "unlike the primary") != NULL;
+    }
+    return count;
+}
+
 /* What works now must still work after the change. */
 static void prepare_comparison(struct config_change *change)
 {
@@ -295,6 +309,7 @@ static void prepare_comparison(struct config_change *change)
     group_read_now(&group, order->call, order->name, true);
     EACH_NODE (change)
         prepare_note(order, OF("worked", node), works(&group, node) ? "1" : "");
+    prepare_note(order, UNLIKE, RULES_NUMBER(count_unlike(&group)));
     group_free(&group);
     config_login_prepare(order, buf_text(&change->nodes));
 }
@@ -600,18 +615,6 @@ static int await_work(struct config_change *change)
     return code;
 }
 
-/* Whether a standby lacks a setting or a rule of the primary's. */
-static bool is_unlike(const struct group *group)
-{
-    TREE_EACH (member, group->tree, "members") {
-        TREE_EACH (defect, member, "defects") {
-            if (strstr(tree_get_text(defect, "text"), "unlike the primary"))
-                return true;
-        }
-    }
-    return false;
-}
-
 /* Each node's monitor looks at its server again. The status then has the new settings too. */
 static int verify(struct config_change *change)
 {
@@ -623,7 +626,9 @@ static int verify(struct config_change *change)
     group_read_now(&group, order->call, order->name, false);
     reports_refresh(&group, order->call->run_dir, true);
     /* A standby may have compared itself with what the primary had before. */
-    for (int i = 0; i < 2 && is_unlike(&group); i++)
+    for (int i = 0; i < 2 && count_unlike(&group) >
+                                 strtoull(order_noted(order, UNLIKE), NULL, 10);
+         i++)
         reports_refresh(&group, order->call->run_dir, true);
     int code = await_work(change);
 

@@ -216,6 +216,8 @@ int mysql_config_list(const struct ocf *ocf, bool mysql, const char *path,
     struct argv argv = {0};
 
     begin_trial(ocf, mysql, path, &argv);
+    if (mysql)
+        argv_add(&argv, "--log-error-verbosity=2");
     argv_add_text(&argv, "--help --verbose");
     return capture(ocf, &argv, MYSQL_CONFIG_ASK_MS, word, help, line);
 }

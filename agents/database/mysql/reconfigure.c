@@ -9,6 +9,7 @@
 
 #include "agents/database/mysql/accepted.h"
 #include "agents/database/mysql/account.h"
+#include "agents/database/mysql/login.h"
 #include "agents/database/mysql/option_files.h"
 #include "agents/database/mysql/overrides.h"
 #include "agents/database/mysql/param.h"
@@ -411,13 +412,16 @@ static int write_trial(const struct mysql_session *session, const char *path,
 
 static int try_file(void *context, const char *path, const char *lines)
 {
-    const struct mysql_session *session = context;
+    struct mysql_session *session = context;
     char trial[MYSQL_PATH_BYTES], error[LAUNCH_LINE_MAX];
     struct argv overrides = {0};
     int rc = ETIMEDOUT;
 
     (void)lines;
-    /* Only a server knows its plugins. The start that follows a copy is the trial then. */
+    if (session->conn == NULL)
+        session->conn =
+            mysql_login_peek(session->ocf, session->database->deadline_ms);
+    /* Only a server knows its plugins. Without one, the start that follows a copy is the trial. */
     if (session->conn == NULL)
         return 0;
     if (write_trial(session, path, trial) != 0)
