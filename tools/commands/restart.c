@@ -66,8 +66,8 @@ static bool refuses_statements(const struct call *call)
            strcmp(call->given[OPTION_LONG], "refuse") == 0;
 }
 
-/* A delayed standby is no redundancy, but it receives the writes while another one restarts. With
- * sync_strict, they would wait. */
+/* Whoever delays the other standby has chosen a database that can never spare one, so a note suffices.
+ * With sync_strict, writes would wait. */
 static bool has_delayed_spare(const struct group *group)
 {
     TREE_EACH (member, group->tree, "members") {

@@ -25,6 +25,17 @@ static void ask(struct order *order, const char *nodes)
     order->quiet = quiet;
 }
 
+/* A standby passes that check without writing, and may become the primary. */
+static bool all_can_write(const struct order *order)
+{
+    for (size_t i = 0; i < order->count; i++) {
+        if (tree_has(order->answers[i].values, "write") &&
+            !tree_is(order->answers[i].values, "write", "ok"))
+            return false;
+    }
+    return true;
+}
+
 void config_login_prepare(struct order *order, const char *nodes)
 {
     ask(order, nodes);
@@ -33,7 +44,8 @@ void config_login_prepare(struct order *order, const char *nodes)
         struct buf passed = {0};
 
         for (size_t at = 0; at < CHECKS; at++) {
-            if (tree_is(answer->values, checks[at].name, "ok"))
+            if (tree_is(answer->values, checks[at].name, "ok") &&
+                (strcmp(checks[at].name, "write") != 0 || all_can_write(order)))
                 buf_printf(&passed, "%s ", checks[at].name);
         }
         tree_string(order->notes, PASSED(answer->node), buf_text(&passed));

@@ -1,5 +1,6 @@
 #include "agents/database/redis/reconfigure.h"
 
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -25,7 +26,7 @@ static const char *const old_names[][2] = {
     {"ziplist", "listpack"},
     {"lua-time-limit", "busy-reply-threshold"}};
 
-enum { OLD_NAMES = sizeof old_names / sizeof old_names[0] };
+enum { SPARE_CLIENTS = 8, OLD_NAMES = sizeof old_names / sizeof old_names[0] };
 
 static bool respell(const char *name, const char *from, const char *to,
                     char other[CONFIG_NAME_BYTES])
@@ -58,9 +59,20 @@ static int locate(void *context, bool rules, struct config_file *file)
     return rules;
 }
 
-static int connect_server(void *session)
+/* A server that stays full must not hold up an undo, which restarts it. */
+static int connect_server(void *context)
 {
-    return redis_session_connect(session);
+    const uint64_t until_ms = ocf_now_ms() + CONFIG_LOGIN_MS;
+    struct redis_session *redis = context;
+    char why[REDIS_WHY_BYTES];
+
+    while (!redis_session_try_connect(redis, why) &&
+           redis->failure == REDIS_MAXCLIENTS) {
+        if (ocf_now_ms() >= until_ms)
+            return ORDER_STEP_FAIL("the server refuses connections: %s", why);
+        poll(NULL, 0, 100);
+    }
+    return redis_session_connect(redis);
 }
 
 /* Each directive follows a comment with its place. */
@@ -144,6 +156,27 @@ static void judge_password(const struct redis_session *redis,
                    ocf_text(redis->ocf, REDIS_PASSWD_FILE));
 }
 
+/* Standbys count too, and the agent needs a few connections. */
+static void judge_room(const struct redis_session *redis,
+                       struct config_setting *setting)
+{
+    const struct redisReply *reply =
+        REDIS_COMMAND(redis->conn, "INFO", "clients");
+    const uint64_t open =
+                       redis->info.connected_replicas +
+                       (reply != NULL && reply->str != NULL
+                            ? redis_info_number(reply->str, "connected_clients")
+                            : 0),
+                   wanted = strtoull(setting->value, NULL, 10);
+
+    if (wanted < open + SPARE_CLIENTS &&
+        wanted < strtoull(buf_text(&setting->running), NULL, 10))
+        buf_printf(&setting->refusal,
+                   "must be at least %ju, or it would lock out new clients "
+                   "and the agent",
+                   (uintmax_t)(open + SPARE_CLIENTS));
+}
+
 static void warn(const struct redis_session *redis,
                  struct config_setting *setting)
 {
@@ -202,6 +235,8 @@ static int look(void *context, struct config_setting *setting)
     }
     if (strcmp(name, "requirepass") == 0)
         judge_password(redis, &lines, setting);
+    if (strcmp(name, "maxclients") == 0 && setting->value != NULL)
+        judge_room(redis, setting);
     warn(redis, setting);
     argv_free(&lines);
     return 0;
