@@ -61,6 +61,12 @@ static const char *const own_settings[] = {"server_id",
                                            "wsrep_start_position",
                                            NULL};
 
+/* Unless the files set them, a start derives them from others, such as max_connections. After a change of
+ * those, they depend on when each server has last started. */
+static const char *const derived_settings[] = {
+    "back_log",          "host_cache_size",   "open_files_limit",
+    "thread_cache_size", "innodb_open_files", NULL};
+
 /* Besides numbers and flags. */
 static const char *const plain_settings[] = {
     "*_mode",          "concurrent_insert",
@@ -135,7 +141,7 @@ static void add_settings(struct mysql_conn *conn, bool writable,
     for (; more; more = mysql_conn_next(conn)) {
         const char *name = mysql_conn_text(conn, "Variable_name");
         const char *value = mysql_conn_text(conn, "Value");
-        char format[16];
+        char format[16], given[MYSQL_PATH_BYTES];
 
         if (!writable && strcmp(name, "binlog_format") == 0 &&
             mysql_paths_read(details->ocf, MYSQL_IN_RUN, MYSQL_LOGGING_FORMAT,
@@ -143,7 +149,11 @@ static void add_settings(struct mysql_conn *conn, bool writable,
             value = format;
         if (settings_match(site_settings, name))
             settings_add_as_primary(details->settings, name, value);
-        if (!settings_match(own_settings, name))
+        if (settings_match(derived_settings, name) &&
+            details->settings->has_files &&
+            !mysql_paths_option(details->ocf, name, given))
+            settings_add(details->settings, name, "(derived)", true);
+        else if (!settings_match(own_settings, name))
             settings_add(details->settings, name, value,
                          settings_match(plain_settings, name));
     }
