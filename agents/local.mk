@@ -220,6 +220,12 @@ hotwarm_rewind_filter_so_CFLAGS = -std=gnu11 $(WARN_CFLAGS) -fPIC
 hotwarm_rewind_filter_so_LDFLAGS = -shared
 hotwarm_rewind_filter_so_LDADD = $(DLOPEN_LIBS)
 
+agent_PROGRAMS += hotwarm-restoring-links.so
+hotwarm_restoring_links_so_SOURCES = agents/database/pgsql/restoring_links.c
+hotwarm_restoring_links_so_CFLAGS = -std=gnu11 $(WARN_CFLAGS) -fPIC
+hotwarm_restoring_links_so_LDFLAGS = -shared
+hotwarm_restoring_links_so_LDADD =
+
 # Between two sites.
 agent_PROGRAMS += hotwarm-link
 hotwarm_link_SOURCES = \

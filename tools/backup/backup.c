@@ -1,11 +1,48 @@
 #include "tools/backup/backup.h"
 
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "tools/output/report.h"
+#include "tools/output/text.h"
 
 enum { PRIMARY_MS = 600000 };
+
+static void take_warnings(struct backup *backup,
+                          const struct order_answer *answer)
+{
+    static const char name[] = "warning ";
+    char text[BACKUP_TEXT_BYTES];
+
+    for (const char *line = answer->output, *end; *line != '\0';
+         line = end + (*end != '\0')) {
+        end = strchrnul(line, '\n');
+        if (strncmp(line, name, strlen(name)) != 0)
+            continue;
+        line += strlen(name);
+        snprintf(text, sizeof text, "%.*s", (int)(end - line), line);
+        ocf_one_line(text, strlen(text));
+        if (tree_find(backup->result, "warnings", "text", text) != NULL)
+            continue;
+        json_t *warning = tree_append(backup->result, "warnings");
+
+        tree_string(warning, "node", answer->node);
+        tree_string(warning, "text", text);
+        text_paragraph(TEXT_DOUBTFUL, "Warning: ", "%s: %s", answer->node,
+                       text);
+    }
+}
+
+int backup_step(struct backup *backup, const char *nodes,
+                const char *const *words)
+{
+    const int code = order_step(&backup->order, nodes, words);
+
+    for (size_t i = 0; i < backup->order.count; i++)
+        take_warnings(backup, &backup->order.answers[i]);
+    return code;
+}
 
 const char *backup_answer(const struct backup *backup, const char *name)
 {
@@ -43,5 +80,5 @@ int backup_await_primary(struct backup *backup)
 int backup_run(struct backup *backup, const char *mode)
 {
     backup->order.timeout_s = BACKUP_LONG_S;
-    return ORDER_STEP(&backup->order, backup->primary, "backup-run", mode);
+    return BACKUP_STEP(backup, backup->primary, "backup-run", mode);
 }

@@ -38,6 +38,12 @@ struct backup {
     json_t *result;
 };
 
+/* As ORDER_STEP. Prints each of the nodes' warnings once, and adds it to the result. */
+int backup_step(struct backup *backup, const char *nodes,
+                const char *const *words);
+#define BACKUP_STEP(backup, nodes, ...)                                        \
+    backup_step(backup, nodes, (const char *const[]){__VA_ARGS__, NULL})
+
 /* The line "NAME VALUE" of the last step's first answer, or "". It lasts until the next step. */
 const char *backup_answer(const struct backup *backup, const char *name);
 

@@ -121,7 +121,7 @@ static int flush(struct backup *backup, const char *point, bool needed,
         return COMMAND_GOOD;
     order->quiet = !needed;
     order->timeout_s = WAIT_MS / 1000;
-    const int code = ORDER_STEP(order, backup->primary, "backup-flush", point);
+    const int code = BACKUP_STEP(backup, backup->primary, "backup-flush", point);
 
     order->quiet = false;
     if (code != COMMAND_GOOD && !needed && point != NULL)
@@ -143,7 +143,7 @@ static int run_step(struct backup *backup, const char *step, const char *point)
         return code;
     if (point != NULL)
         order->timeout_s = BACKUP_LONG_S;
-    code = ORDER_STEP(order, tree_get_text(backup->result, "node"), step,
+    code = BACKUP_STEP(backup, tree_get_text(backup->result, "node"), step,
                       backup->target, source,
                       *source != '\0' && point != NULL ? point : "",
                       backup->given[BACKUP_REPLACE]);
@@ -300,7 +300,7 @@ static int swap(struct backup *backup, const char *node)
         order_note(order, "target", backup->target) ||
         order_begin_as_typed(order) || stop_all(order))
         return COMMAND_FAILED;
-    code = ORDER_STEP(order, node, "backup-replace", backup->target, source);
+    code = BACKUP_STEP(backup, node, "backup-replace", backup->target, source);
     if (code == COMMAND_GOOD)
         return order_note(order, "kept", backup_answer(backup, "kept")) ||
                order_note(order, "author", backup_answer(backup, "author"));
@@ -323,7 +323,8 @@ static void warn(const struct backup *backup, const char *node)
         TEXT_BAD, "Loss: ",
         "%s then restarts without all later commits, also those made "
         "during the restore, and without "
-        "replication slots and the rows of unlogged tables. Until a "
+        "replication slots and the rows of unlogged tables. Subscriptions do "
+        "not get the later changes again. Until a "
         "standby has the restored data, there is no redundancy, "
         "and with sync_strict writes wait. Delayed standbys and a second "
         "site need them too. %s keeps its old data.",
@@ -398,9 +399,12 @@ static int restore_beside(struct backup *backup, const char *node)
               "a read-only copy runs on %s, until you type hotwarm backup %s "
               "discard. To connect, type there:",
               node, backup->order.name);
-    tree_text(result, "command", "runuser -u %s -- psql -h %s -p 5432 postgres",
+    tree_text(result, "command", "runuser -u %s -- psql -h %s -p 5432 %spostgres",
               *user != '\0' ? user : "postgres",
-              tree_get_text(result, "socket"));
+              tree_get_text(result, "socket"),
+              strcmp(backup_answer(backup, "user"), "hotwarm_agent") == 0
+                  ? "-U hotwarm_agent "
+                  : "");
     return code;
 }
 
@@ -461,7 +465,7 @@ int backup_discard(struct backup *backup)
         const char *node = tree_get_text(member, "node");
 
         if (rank(backup, &record, member) > 0 &&
-            ORDER_STEP(order, node, "backup-discard") != COMMAND_GOOD)
+            BACKUP_STEP(backup, node, "backup-discard") != COMMAND_GOOD)
             code = COMMAND_FAILED;
     }
     if (code == COMMAND_GOOD)

@@ -26,32 +26,41 @@ static void choose(struct order *order, struct plan *plan, const char *name,
     json_object_update(order->parameters, plan->changes);
 }
 
+/* Leaves the primary's answer first. */
+static int check_nodes(struct backup *backup)
+{
+    struct buf nodes = {0};
+
+    if (BACKUP_STEP(backup, backup->primary, "backup-probe", backup->token) !=
+        COMMAND_GOOD)
+        return COMMAND_UNSAFE;
+    buf_printf(&nodes, "%s", backup->primary);
+    TREE_EACH (instance, backup->order.resource, "instances") {
+        if (!tree_is(instance, "node", backup->primary))
+            buf_printf(&nodes, " %s", tree_get_text(instance, "node"));
+    }
+    const int code =
+        BACKUP_STEP(backup, buf_text(&nodes), "backup-check", backup->token);
+
+    buf_free(&nodes);
+    return code == COMMAND_GOOD ? code : COMMAND_UNSAFE;
+}
+
 static int make_plan(struct backup *backup, struct plan *plan)
 {
     struct order *order = &backup->order;
     const char *const *given = backup->given;
-    struct buf nodes = {0};
     char every[32];
 
-    if (ORDER_STEP(order, backup->primary, "backup-commands",
+    if (BACKUP_STEP(backup, backup->primary, "backup-commands",
                    given[BACKUP_REPOSITORY]) != COMMAND_GOOD)
         return COMMAND_UNSAFE;
     snprintf(plan->archive, sizeof plan->archive, "archive_command=%s",
              backup_answer(backup, "archive"));
     choose(order, plan, "restore_command", backup_answer(backup, "restore"),
            "");
-    if (ORDER_STEP(order, backup->primary, "backup-probe", backup->token) !=
-        COMMAND_GOOD)
-        return COMMAND_UNSAFE;
-    buf_printf(&nodes, "%s", backup->primary);
-    TREE_EACH (instance, order->resource, "instances") {
-        if (!tree_is(instance, "node", backup->primary))
-            buf_printf(&nodes, " %s", tree_get_text(instance, "node"));
-    }
-    const int code =
-        ORDER_STEP(order, buf_text(&nodes), "backup-check", backup->token);
+    const int code = check_nodes(backup);
 
-    buf_free(&nodes);
     snprintf(every, sizeof every, "%uh",
              (unsigned)command_number(order->call, BACKUP_EVERY));
     choose(order, plan, "backup_every",
@@ -62,8 +71,8 @@ static int make_plan(struct backup *backup, struct plan *plan)
     if (strcmp(backup_answer(backup, "archive_timeout"), "0") == 0 ||
         *order_noted(order, "timeout") != '\0')
         plan->settings[2] = "archive_timeout=5min";
-    ORDER_STEP(order, backup->primary, "backup-probe");
-    return code == COMMAND_GOOD ? code : COMMAND_UNSAFE;
+    BACKUP_STEP(backup, backup->primary, "backup-probe");
+    return code;
 }
 
 static int set_parameters(const struct order *order, json_t *changes)
@@ -102,12 +111,18 @@ static int apply(struct backup *backup, const struct plan *plan)
 {
     struct order *order = &backup->order;
 
-    if (ORDER_STEP(order, backup->primary, "backup-create") ||
-        order_note(order, "timeout", plan->settings[2] != NULL ? "1" : "") ||
+    if (BACKUP_STEP(backup, backup->primary, "backup-create"))
+        return COMMAND_FAILED;
+    /* Only a stanza shows whether each node has the repository's key. */
+    int code = check_nodes(backup);
+
+    BACKUP_STEP(backup, backup->primary, "backup-probe");
+    if (code != COMMAND_GOOD)
+        return code;
+    if (order_note(order, "timeout", plan->settings[2] != NULL ? "1" : "") ||
         order_begin_as_typed(order))
         return COMMAND_FAILED;
-    int code = config_change_settings(order, plan->settings, false);
-
+    code = config_change_settings(order, plan->settings, false);
     if (code == COMMAND_GOOD && json_object_size(plan->changes) > 0)
         code = set_parameters(order, plan->changes);
     /* Only settings that differ between the nodes need keep other commands out. */

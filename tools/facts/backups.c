@@ -49,6 +49,10 @@ void backups_print(const json_t *tree)
             text_paragraph(TEXT_BAD, "! ", "Backups fail on %s: %s",
                            tree_get_text(member, "node"),
                            tree_get_text(member, "backup_failure"));
+        if (tree_has(member, "backup_warning"))
+            text_paragraph(TEXT_DOUBTFUL, "! ", "The last backup on %s: %s",
+                           tree_get_text(member, "node"),
+                           tree_get_text(member, "backup_warning"));
         if (tree_has(member, "restored_to"))
             text_plain("%s has a copy that was restored to %s. To delete it, "
                        "type: hotwarm backup %s discard",

@@ -118,4 +118,15 @@ void pgsql_backup_tend(const struct pgsql_session *session,
     smallfile_read_line(&paths->dir, PGSQL_FILE("backup/failure"), text,
                         sizeof text);
     details_add(details, "backup_failure", text);
+    smallfile_read_line(&paths->dir, PGSQL_FILE("backup/warning"), text,
+                        sizeof text);
+    details_add(details, "backup_warning", serves ? text : "");
+}
+
+/* Without backups, the directory is missing. */
+void pgsql_backup_note_hang(const struct pgsql_paths *paths)
+{
+    smallfile_write(&paths->dir, PGSQL_FILE("backup/failure"),
+                    "restore_command has hung, so the standby was restarted: "
+                    "check that the repository answers\n");
 }

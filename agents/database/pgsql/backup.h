@@ -6,6 +6,7 @@
  *
  *      backup 1798246800 1798160400 86400     the last backup and test, and backup_every, in seconds
  *      backup_failure TEXT                    why that job has failed
+ *      backup_warning TEXT                    pgBackRest's warnings during the last backup of the timer
  *      restored_to TIME                       this node has a restored copy
  *
  * INVARIANTS (tests/ocf/run-pgsql-backup)
@@ -25,5 +26,8 @@ extern const struct order_step pgsql_backup_steps[];
 /* In a recurring monitor. */
 void pgsql_backup_tend(const struct pgsql_session *session,
                        struct details *details);
+
+/* Reports a restore_command that hangs as a failure, until the repository has been read again. */
+void pgsql_backup_note_hang(const struct pgsql_paths *paths);
 
 #endif

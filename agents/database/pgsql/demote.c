@@ -11,6 +11,7 @@
 
 #include "agents/common/as_user.h"
 #include "agents/database/pgsql/backlog.h"
+#include "agents/database/pgsql/backup.h"
 #include "agents/database/pgsql/config.h"
 #include "agents/database/pgsql/copy.h"
 #include "agents/database/pgsql/installation.h"
@@ -23,7 +24,7 @@
 #include "agents/database/pgsql/status.h"
 #include "agents/database/pgsql/unready.h"
 
-enum { READERS_MS = 2000, RESTORE_MS = 3000, LEAST_MS = 5000 };
+enum { READERS_MS = 2000, RESTORE_MS = 3000, LEAST_MS = 5000, PAUSE_MS = 20 };
 
 /* How often a process has gone to sleep. */
 static uint64_t count_sleeps(int pid)
@@ -52,6 +53,15 @@ static int resume_replay(struct pgsql_session *session)
     return pgsql_conn_query(session->conn, "SELECT pg_wal_replay_resume()")
                ? 0
                : pgsql_session_fail(session, "pg_wal_replay_resume failed");
+}
+
+/* It began before the setting was cleared, and only a shutdown ends it safely. */
+static int end_restore_command(struct pgsql_session *session)
+{
+    ocf_log(session->ocf, LOG_WARNING,
+            "restore_command hangs: restarting the standby");
+    pgsql_backup_note_hang(&session->paths);
+    return pgsql_session_restart(session);
 }
 
 /* Waits until the WAL receiver has exited and all received WAL is replayed. The startup
@@ -94,12 +104,9 @@ static int finish_replay(struct pgsql_session *session)
             as_user_kill(session->paths.dir.uid, startup, SIGHUP);
             continue;
         }
-        /* It began before the setting was cleared, and only a shutdown ends it safely. */
         if (pgsql_conn_number(conn, "restores") == 1 &&
             ocf_now_ms() - started_ms > RESTORE_MS) {
-            ocf_log(session->ocf, LOG_WARNING,
-                    "restore_command hangs: restarting the standby");
-            rc = pgsql_session_restart(session);
+            rc = end_restore_command(session);
             if (rc != 0 || session->unready)
                 return rc;
             rounds = 0;
@@ -288,6 +295,20 @@ static int end_wal_at(struct pgsql_session *session,
     return pgsql_session_restart(session);
 }
 
+static int await_restore_command(struct pgsql_session *session)
+{
+    const uint64_t until_ms = ocf_now_ms() + RESTORE_MS;
+
+    while (PGSQL_CONN_HOLDS(session->conn,
+                            "EXISTS (SELECT FROM pg_stat_get_activity(NULL) "
+                            "WHERE wait_event = 'RestoreCommand')")) {
+        if (ocf_now_ms() >= until_ms)
+            return end_restore_command(session);
+        poll(NULL, 0, PAUSE_MS);
+    }
+    return 0;
+}
+
 /* An administrator's pause stays. While replay waits, nothing else would end the WAL receiver. */
 int pgsql_demote_suspend(void *context, const struct position *base)
 {
@@ -299,6 +320,8 @@ int pgsql_demote_suspend(void *context, const struct position *base)
                      pgsql_standby_settings_are_outgrown(session)
                  ? resume_replay(session)
                  : stop_replication(session);
+    if (rc == 0 && !session->unready)
+        rc = await_restore_command(session);
     if (rc != 0 || session->unready)
         return rc;
     if (!pgsql_backlog_end_receiver(session))

@@ -319,6 +319,7 @@ struct sample {
     bool streaming, paused;
     bool
         holds; /* it is delayed, and starts no WAL receiver before it has replayed its own WAL */
+    bool restores;        /* it waits for restore_command */
     uint64_t reloaded_ms; /* since the configuration was read */
     uint64_t replayed, unapplied, segment; /* bytes */
     char conninfo[PGSQL_SESSION_CONNINFO_BYTES];
@@ -350,6 +351,8 @@ static bool take_sample(struct pgsql_conn *conn, struct sample *now)
     *now = (struct sample){
         .streaming = strcmp(pgsql_conn_text(conn, "status"), "streaming") == 0,
         .paused = pgsql_conn_number(conn, "paused") == 1,
+        .restores =
+            strcmp(pgsql_conn_text(conn, "waits"), "RestoreCommand") == 0,
         .reloaded_ms = pgsql_conn_number(conn, "reloaded"),
         .replayed = pgsql_conn_number(conn, "replayed"),
         .unapplied = pgsql_conn_number(conn, "unapplied"),
@@ -359,7 +362,8 @@ static bool take_sample(struct pgsql_conn *conn, struct sample *now)
     if (strcmp(pgsql_conn_text(conn, "delay"), "0") != 0) {
         const char *event = pgsql_conn_text(conn, "waits");
 
-        now->holds = !now->streaming && now->conninfo[0] != '\0' &&
+        now->holds = !now->streaming && !now->restores &&
+                     now->conninfo[0] != '\0' &&
                      strcmp(event, "RecoveryWalStream") != 0 &&
                      strcmp(event, "RecoveryRetrieveRetryInterval") != 0;
         now->streaming |= now->holds;
@@ -427,6 +431,11 @@ static void diagnose(const struct pgsql_session *session,
     } else if (now->paused) {
         snprintf(status->trouble, size,
                  "replay is paused: SELECT pg_wal_replay_resume()");
+    } else if (!now->streaming && now->restores && now->replayed == replayed) {
+        /* The source has the WAL, and `follow` begins without the archive. */
+        status->stopped = true;
+        snprintf(status->trouble, size,
+                 "restore_command does not answer: check the WAL archive");
     } else if (!now->streaming && slot[0] != '\0' &&
                pgsql_receiver_is_refused(session, status->source, false, slot,
                                          &status->position, now->segment,

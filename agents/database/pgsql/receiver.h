@@ -6,6 +6,7 @@
  *
  * INVARIANTS (tests/ocf/run-pgsql-rules)
  *   For a standby with a source, `trouble` is empty only while it streams and replays.
+ *   A restore_command that hangs does not keep it from a source that has its WAL (tests/ocf/run-pgsql-backup).
  */
 #ifndef HOTWARM_AGENTS_DATABASE_PGSQL_RECEIVER_H
 #define HOTWARM_AGENTS_DATABASE_PGSQL_RECEIVER_H
