@@ -121,7 +121,8 @@ static int flush(struct backup *backup, const char *point, bool needed,
         return COMMAND_GOOD;
     order->quiet = !needed;
     order->timeout_s = WAIT_MS / 1000;
-    const int code = BACKUP_STEP(backup, backup->primary, "backup-flush", point);
+    const int code =
+        BACKUP_STEP(backup, backup->primary, "backup-flush", point);
 
     order->quiet = false;
     if (code != COMMAND_GOOD && !needed && point != NULL)
@@ -144,9 +145,9 @@ static int run_step(struct backup *backup, const char *step, const char *point)
     if (point != NULL)
         order->timeout_s = BACKUP_LONG_S;
     code = BACKUP_STEP(backup, tree_get_text(backup->result, "node"), step,
-                      backup->target, source,
-                      *source != '\0' && point != NULL ? point : "",
-                      backup->given[BACKUP_REPLACE]);
+                       backup->target, source,
+                       *source != '\0' && point != NULL ? point : "",
+                       backup->given[BACKUP_REPLACE]);
     backup_take(backup, "label");
     backup_take(backup, "reached");
     return code;
@@ -399,12 +400,12 @@ static int restore_beside(struct backup *backup, const char *node)
               "a read-only copy runs on %s, until you type hotwarm backup %s "
               "discard. To connect, type there:",
               node, backup->order.name);
-    tree_text(result, "command", "runuser -u %s -- psql -h %s -p 5432 %spostgres",
-              *user != '\0' ? user : "postgres",
-              tree_get_text(result, "socket"),
-              strcmp(backup_answer(backup, "user"), "hotwarm_agent") == 0
-                  ? "-U hotwarm_agent "
-                  : "");
+    tree_text(
+        result, "command", "runuser -u %s -- psql -h %s -p 5432 %spostgres",
+        *user != '\0' ? user : "postgres", tree_get_text(result, "socket"),
+        strcmp(backup_answer(backup, "user"), "hotwarm_agent") == 0
+            ? "-U hotwarm_agent "
+            : "");
     return code;
 }
 

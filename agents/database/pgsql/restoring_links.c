@@ -40,8 +40,7 @@ static bool make_place(const char *location, char place[PATH_MAX])
 
     errno = EINVAL;
     if (name == NULL ||
-        snprintf(place, PATH_MAX, "%s/%s", location, name) >=
-            PATH_MAX ||
+        snprintf(place, PATH_MAX, "%s/%s", location, name) >= PATH_MAX ||
         (mkdirat(AT_FDCWD, place, S_IRWXU) != 0 && errno != EEXIST))
         return false;
     FILE *list = fopen("../spaces", "ae");
