@@ -186,13 +186,17 @@ const char *inspection_fact(const struct inspection *inspection,
     return at;
 }
 
-__attribute__((format(printf, 2, 0))) static void add_line(struct buf *list,
-                                                           const char *format,
-                                                           va_list values)
+/* Nodes compare their traits, so every release must cut those alike. */
+__attribute__((format(printf, 3, 0))) static void add_line(
+    struct result *result, enum list which, const char *format, va_list values)
 {
+    struct buf *list = &result->lists[which];
     char text[PRECONDITION_TEXT_BYTES];
 
-    shorten_vformat(text, sizeof text, format, values);
+    if (which == TRAITS)
+        vsnprintf(text, sizeof text, format, values);
+    else
+        shorten_vformat(text, sizeof text, format, values);
     for (char *at = text; *at != '\0'; at++) {
         if ((unsigned char)*at < ' ')
             *at = ' ';
@@ -208,7 +212,7 @@ void inspection_fail(struct inspection *inspection, enum precondition row,
 
     inspection_checked(inspection, row);
     va_start(values, format);
-    add_line(&inspection->results[row].lists[DEFECTS], format, values);
+    add_line(&inspection->results[row], DEFECTS, format, values);
     va_end(values);
 }
 
@@ -221,7 +225,7 @@ void inspection_add(struct inspection *inspection, enum precondition row,
     result->named = true;
     result->next_ms = 0;
     va_start(values, format);
-    add_line(&result->lists[DEFECTS], format, values);
+    add_line(result, DEFECTS, format, values);
     va_end(values);
 }
 
@@ -232,7 +236,7 @@ void inspection_trait(struct inspection *inspection, enum precondition row,
 
     inspection_checked(inspection, row);
     va_start(values, format);
-    add_line(&inspection->results[row].lists[TRAITS], format, values);
+    add_line(&inspection->results[row], TRAITS, format, values);
     va_end(values);
 }
 

@@ -1,4 +1,6 @@
 /* When preconditions are checked, and how long their results last. */
+#include <stdio.h>
+
 #include "agents/database/report/inspection.h"
 #include "tests/unit/unit.h"
 
@@ -155,6 +157,25 @@ static void a_standby_needs_the_traits_of_its_primary(void **state)
         "defect disk-space degraded unlike the primary, it lacks two\n");
 }
 
+/* As every release cuts it, because the primary may run another one. */
+static void a_long_trait_is_cut_at_its_limit(void **state)
+{
+    char trait[2 * PRECONDITION_TEXT_BYTES], theirs[sizeof trait];
+
+    (void)state;
+    for (size_t i = 0; i < sizeof trait; i++)
+        trait[i] = i % 50 == 7 ? ' ' : 'x';
+    trait[sizeof trait - 1] = '\0';
+    begin_after(0);
+    inspection_trait(inspection, ROW, "%s", trait);
+    end(true);
+    begin_after(1000);
+    snprintf(theirs, sizeof theirs, "trait disk-space %.*s\n",
+             PRECONDITION_TEXT_BYTES - 1, trait);
+    inspection_compare(inspection, theirs);
+    assert_string_equal(end(false), "");
+}
+
 static void a_text_stays_on_its_line(void **state)
 {
     (void)state;
@@ -178,6 +199,7 @@ int main(void)
         TEST(a_defect_stays_until_it_is_checked_or_does_not_apply),
         TEST(a_check_without_a_result_is_reported),
         TEST(a_standby_needs_the_traits_of_its_primary),
+        TEST(a_long_trait_is_cut_at_its_limit),
         TEST(a_text_stays_on_its_line),
     };
 
