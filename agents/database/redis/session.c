@@ -223,15 +223,27 @@ static bool note_client(const struct peer *peer,
     return false;
 }
 
-/* Redis reserves no connection. Only sockets of its user are reset, because another program may have the
- * same port at another address. */
+/* Another program, or another Redis, may have the same port at another address. */
+static void find_clients(const char *bind, struct crowd *crowd)
+{
+    char word[REDIS_HOST_BYTES];
+    struct ip ip;
+
+    while (crowd->count == 0 &&
+           redis_config_next_argument(&bind, word, sizeof word))
+        connections_end_chosen(ip_parse_host(word + (*word == '-'), &ip) ? &ip
+                                                                         : NULL,
+                               note_client, crowd, &(unsigned){0});
+}
+
+/* Redis reserves no connection. Only sockets of its user are reset. */
 static void make_room(struct redis_session *redis)
 {
     const struct database_kind *kind = ocf_kind(redis->ocf);
     struct crowd crowd = {.count = 0};
 
     kind->client_ports(redis, crowd.ports);
-    connections_end_chosen(NULL, note_client, &crowd, &(unsigned){0});
+    find_clients(ocf_text(redis->ocf, REDIS_BIND), &crowd);
     for (unsigned i = 0; i < crowd.count; i++)
         connections_abort(redis->config.uid, NULL, crowd.clients[i], true);
     if (crowd.count > 0)
