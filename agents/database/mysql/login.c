@@ -279,16 +279,21 @@ struct mysql_conn *mysql_login_open_as_test_user(
 static struct mysql_conn *begin_session(struct mysql_conn *conn,
                                         struct mysql_conn_failure *failure)
 {
+    /* A strict sql_mode would refuse a value above an option like maximum-tmp-table-size. MariaDB allocates
+     * a part of tmp_table_size for each SHOW. */
+    static const char limits[] =
+        "SET SESSION sql_select_limit=~0, max_join_size=~0, "
+        "tmp_table_size=64<<20, max_heap_table_size=64<<20, "
+        "group_concat_max_len=1<<20, wait_timeout=28800 "
+        "/*M! , max_session_mem_used=1<<62 */";
+
     if (conn == NULL ||
         (mysql_conn_exec(conn,
                          "SET SESSION sql_log_bin=0, sql_mode='', "
                          "autocommit=1, lock_wait_timeout=3, %s=0, "
-                         "sql_select_limit=~0, max_join_size=~0, "
-                         "sql_safe_updates=0, big_tables=0, "
-                         "tmp_table_size=1<<30, max_heap_table_size=1<<30, "
-                         "group_concat_max_len=1<<20, wait_timeout=28800, "
-                         "completion_type=0",
+                         "sql_safe_updates=0, completion_type=0",
                          mysql_dialect_of(conn)->time_limit) &&
+         mysql_conn_exec(conn, "%s", limits) &&
          mysql_conn_exec(conn, "SET SESSION TRANSACTION READ WRITE")))
         return conn;
     failure->refusal = mysql_conn_is_refusal(conn) ? mysql_conn_errno(conn) : 0;
