@@ -256,10 +256,12 @@ static bool run(struct mysql_conn *conn, const char *sql)
 #define SCHEMA "information_schema."
 static const char PROCESS_LIST[] = SCHEMA "processlist";
 
-/* A longer column would need a file again. The statements of clients may have any bytes. */
-static void add_literal(struct mysql_conn *conn, const char *text, bool ascii,
+/* A longer column would need a file again, and the server ends a session that exceeds max_allowed_packet.
+ * The statements of clients may have any bytes. */
+static void add_literal(struct mysql_conn *conn, const char *text, bool is_info,
                         struct buf *sql)
 {
+    enum { CROWDED_BYTES = 512 << 10, BRIEF_BYTES = 32 };
     char cut[500], escaped[2 * sizeof cut];
 
     if (text == NULL) {
@@ -267,7 +269,9 @@ static void add_literal(struct mysql_conn *conn, const char *text, bool ascii,
         return;
     }
     snprintf(cut, sizeof cut, "%s", text);
-    for (char *at = cut; ascii && *at != '\0'; at++) {
+    if (is_info && sql->len > CROWDED_BYTES)
+        cut[BRIEF_BYTES] = '\0';
+    for (char *at = cut; is_info && *at != '\0'; at++) {
         if ((unsigned char)*at > 127)
             *at = '?';
     }

@@ -9,8 +9,9 @@
  *
  *   MariaDB needs a file in its tmpdir for each table of information_schema that has a TEXT column. If a
  *   SELECT from information_schema.processlist fails, it is repeated on the rows of SHOW PROCESSLIST, which
- *   needs none. Then `time_ms` has only whole seconds, and `info` at most 499 bytes. No monitor, demotion
- *   or promotion may depend on the other such tables (tests/ocf/run-mysql-needs).
+ *   needs none. Then `time_ms` has only whole seconds, and `info` at most 499 bytes, or 32 if the list is
+ *   very long. No monitor, demotion or promotion may depend on the other such tables
+ *   (tests/ocf/run-mysql-needs).
  *
  * OWNERSHIP
  *   A string from mysql_conn_text is valid until the next statement. One from
