@@ -299,9 +299,9 @@ static bool define(struct mysql_conn *conn, const char *user, const char *host,
 static const char *exemption(struct mysql_conn *conn)
 {
     if (mysql_conn_count(
-            conn,
-            "SELECT LOWER(@@init_connect) NOT RLIKE "
-            "'^[[:space:]]*(set[[:space:]][^(;]*(;[[:space:]]*|$))*$'") == 0)
+            conn, "SELECT LOWER(@@init_connect) NOT RLIKE "
+                  "'^[[:space:]]*(set(?![[:space:]]+(role|default)[[:space:]])"
+                  "[[:space:]][^(;]*(;[[:space:]]*|$))*$'") == 0)
         return "";
     return mysql_conn_is_mariadb(conn) ? ", CONNECTION ADMIN"
                                        : ", CONNECTION_ADMIN";
