@@ -400,15 +400,15 @@ static int restore_beside(struct backup *backup, const char *node)
               "a read-only copy runs on %s, until you type hotwarm backup %s "
               "discard. To connect, type there:",
               node, backup->order.name);
-    tree_text(
-        result, "command", "runuser -u %s -- psql -h %s -p 5432 %s%s",
-        *user != '\0' ? user : "postgres", tree_get_text(result, "socket"),
-        strcmp(backup_answer(backup, "user"), "hotwarm_agent") == 0
-            ? "-U hotwarm_agent "
-            : "",
-        strcmp(backup_answer(backup, "database"), "template1") == 0
-            ? "template1"
-            : "postgres");
+    tree_text(result, "command", "runuser -u %s -- psql -h %s -p 5432 %s%s",
+              *user != '\0' ? user : "postgres",
+              tree_get_text(result, "socket"),
+              strcmp(backup_answer(backup, "user"), "hotwarm_agent") == 0
+                  ? "-U hotwarm_agent "
+                  : "",
+              strcmp(backup_answer(backup, "database"), "template1") == 0
+                  ? "template1"
+                  : "postgres");
     return code;
 }
 
