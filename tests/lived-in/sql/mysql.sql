@@ -83,4 +83,5 @@ GRANT EXECUTE ON PROCEDURE ship TO staff;
 CALL ship(7);
 CREATE TABLE churn.ticks (id bigint AUTO_INCREMENT PRIMARY KEY, at timestamp DEFAULT current_timestamp);
 CREATE DEFINER = shop_owner@localhost EVENT tick ON SCHEDULE EVERY 2 SECOND DO INSERT INTO churn.ticks () VALUES ();
+CREATE EVENT tock ON SCHEDULE EVERY 3 SECOND DO INSERT INTO churn.ticks () VALUES ();
 CREATE EVENT purge_ticks ON SCHEDULE EVERY 1 DAY DISABLE DO DELETE FROM churn.ticks;
