@@ -33,6 +33,12 @@ static bool scratch(struct drill_link *link, enum drill_scratch what)
                             mysql_conn_quote(conn, link->password)) &&
             mysql_conn_exec(conn, "GRANT INSERT, SELECT ON " DRILL_TABLE
                                   " TO " DRILL_NAME);
+    /* This exempts the account from init_connect, which may need rights that it lacks. On MySQL, it would also
+     * override read_only. */
+    if (good && what == DRILL_CREATE && mysql_conn_is_mariadb(conn) &&
+        mysql_conn_count(conn, "SELECT @@init_connect <> ''") == 1)
+        good = mysql_conn_exec(conn,
+                               "GRANT CONNECTION ADMIN ON *.* TO " DRILL_NAME);
     return good || drill_step_fail(link, mysql_conn_error(conn));
 }
 

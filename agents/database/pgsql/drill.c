@@ -7,6 +7,23 @@
 #include "agents/database/pgsql/session.h"
 #include "agents/database/support/drill_step.h"
 
+/* Before PostgreSQL 17, no setting turns off all event triggers. So the transaction disables them, and enables them
+ * as they were before it commits. */
+#define WITHOUT_TRIGGERS                                                       \
+    "DO $do$ DECLARE t record; undo text := ''; BEGIN FOR t IN SELECT * FROM " \
+    "pg_event_trigger WHERE evtenabled <> 'D' LOOP EXECUTE format('ALTER "     \
+    "EVENT TRIGGER %I DISABLE', t.evtname); undo := undo || format('ALTER "    \
+    "EVENT TRIGGER %I ENABLE %s;', t.evtname, CASE t.evtenabled WHEN 'A' "     \
+    "THEN 'ALWAYS' WHEN 'R' THEN 'REPLICA' END); END LOOP; PERFORM "           \
+    "set_config('hotwarm.undo', undo, true); END $do$; "
+#define WITH_TRIGGERS                                                          \
+    "; DO $do$ BEGIN EXECUTE current_setting('hotwarm.undo'); END $do$"
+
+/* The defaults of the database postgres are not the application's. */
+#define OWN_OPTIONS                                                            \
+    "-cdefault_transaction_read_only=off -cstatement_timeout=0 "               \
+    "-csearch_path=pg_catalog"
+
 /* Puts `escape` before itself and before `quote`. */
 static void add_quoted(struct buf *to, const char *lead, const char *text,
                        char quote, char escape)
@@ -38,8 +55,9 @@ static bool scratch(struct drill_link *link, enum drill_scratch what)
         pgsql_session_connect(session, link->database, link->why);
     if (conn == NULL)
         return false;
-    buf_printf(&sql, "DROP TABLE IF EXISTS " DRILL_TABLE
-                     "; DROP SCHEMA IF EXISTS " DRILL_NAME);
+    buf_printf(&sql, "%s",
+               WITHOUT_TRIGGERS "DROP TABLE IF EXISTS " DRILL_TABLE
+                                "; DROP SCHEMA IF EXISTS " DRILL_NAME);
     if (what == DRILL_CREATE)
         add_quoted(&sql,
                    "; CREATE SCHEMA " DRILL_NAME
@@ -50,9 +68,10 @@ static bool scratch(struct drill_link *link, enum drill_scratch what)
     if (what != DRILL_REMOVE &&
         PGSQL_CONN_HOLDS(conn,
                          "SELECT bool_or(puballtables) FROM pg_publication"))
-        drill_step_fail(link, "it publishes all tables: give --database");
+        drill_step_fail(link, "it publishes all tables: name another database "
+                              "with --login USER --database DBNAME");
     else if (what != DRILL_CHECK &&
-             !pgsql_conn_query(conn, "%s", buf_text(&sql)))
+             !pgsql_conn_query(conn, "%s" WITH_TRIGGERS, buf_text(&sql)))
         drill_step_fail(link, pgsql_conn_error(conn));
     pgsql_conn_close(conn);
     buf_free(&sql);
@@ -82,7 +101,8 @@ static bool open_conn(struct drill_link *link)
             add_quoted(&text, " password=", link->password, '\'', '\\');
         }
         /* With a copy's options, a commit would wait for no standby. */
-        buf_printf(&text, "%s options='' hostaddr='' port=%u", own,
+        buf_printf(&text, "%s options='%s' hostaddr='' port=%u", own,
+                   *own != '\0' ? OWN_OPTIONS : "",
                    pooled
                        ? (unsigned)ocf_number(session->ocf, PGSQL_POOLER_PORT)
                        : kind->port(session));
