@@ -5,7 +5,7 @@ SET datestyle = ISO;
 SELECT DISTINCT concat_ws(' ', 'setting', s.name, reset_val) FROM pg_settings s JOIN pg_file_settings f ON lower(f.name) = lower(s.name)
     WHERE f.sourcefile ~ '/(conf\.d/[0-9]+-[a-z]+|site/security)\.conf$' OR s.name IN
         ('max_connections', 'temp_tablespaces', 'autovacuum_vacuum_scale_factor', 'log_temp_files');
-SELECT 'setting shop.motto ' || current_setting('shop.motto', true);
+SELECT concat('setting shop.motto ', current_setting('shop.motto', true));
 SELECT concat_ws(' ', 'setting', 'of', nullif(setrole, 0)::regrole, 'in', datname, translate(setconfig::text, E'\n', ' '))
     FROM pg_db_role_setting LEFT JOIN pg_database d ON d.oid = setdatabase;
 SELECT concat_ws(' ', 'privilege', 'role', rolname, rolsuper, rolinherit, rolcreaterole, rolcreatedb, rolcanlogin, rolreplication, rolbypassrls,
