@@ -105,18 +105,21 @@ static int record_gap(struct redis_session *redis, bool evicts)
     return redis_observe_save(redis, history->state);
 }
 
-/* See start.h. As an option of the start, this would make the server skip the scripts in its append-only file. */
+/* Sets replica-serve-stale-data, once the server has loaded its files (start.h). */
 static bool serve_data(struct redis_session *redis)
 {
+    const bool empty =
+        redis->info.keys == 0 && redis->history.position.count == 0;
+    const bool forbidden =
+        strcasecmp(redis->config.values[REDIS_SET_SERVE_STALE], "no") == 0;
+
     if (!smallfile_exists(&redis->run_dir, REDIS_FILE_BLANK))
         return true;
-    if (redis->info.keys == 0 && redis->history.position.count == 0)
-        return REDIS_COMMAND(redis->conn, "CONFIG", "SET", REDIS_SERVE_STALE,
-                             "no");
-    if (strcasecmp(redis->config.values[REDIS_SET_SERVE_STALE], "no") != 0 &&
-        !REDIS_COMMAND(redis->conn, "CONFIG", "SET", REDIS_SERVE_STALE, "yes"))
+    if (!REDIS_COMMAND(redis->conn, "CONFIG", "SET", REDIS_SERVE_STALE,
+                       empty || forbidden ? "no" : "yes"))
         return false;
-    smallfile_remove(&redis->run_dir, REDIS_FILE_BLANK);
+    if (!empty)
+        smallfile_remove(&redis->run_dir, REDIS_FILE_BLANK);
     return true;
 }
 

@@ -8,7 +8,9 @@
  *   If appendonly is set but only an RDB file exists, the server starts without an AOF.
  *   redis_observe_server enables it once the data are loaded.
  *
- *   If it turns out to be empty, redis_observe_server makes it answer reads with MASTERDOWN until it has data.
+ *   A replica with replica-serve-stale-data no skips the scripts in an AOF that Redis 6 or earlier wrote.
+ *   So the server loads an AOF with "yes", and redis_observe_server then sets the configured value. If the
+ *   server turns out to be empty, it sets "no", so that reads get MASTERDOWN until the server has data.
  *
  *   If the files have an error, the server starts with the last accepted ones (accepted.h).
  *   If the server ends during the start, the reason names the setting (refusal.h).
