@@ -159,6 +159,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/routing/role_command.c agents/database/routing/role_command.h \
 	agents/database/routing/http_facts.h \
 	agents/database/site/link.c agents/database/site/link.h \
+	agents/database/site/link_hosts.c agents/database/site/link_hosts.h \
 	agents/database/actions/link_answer.c agents/database/actions/link_answer.h \
 	agents/database/actions/link_keeper.c agents/database/actions/link_keeper.h \
 	agents/database/site/link_protocol.h \

@@ -95,6 +95,7 @@ libadmin_a_SOURCES = \
 	tools/facts/hearsay.c tools/facts/hearsay.h \
 	tools/facts/lines.c tools/facts/lines.h \
 	tools/facts/pacemaker.c tools/facts/pacemaker.h \
+	tools/facts/parameter.c tools/facts/parameter.h \
 	tools/facts/pooler.c tools/facts/pooler.h \
 	tools/facts/pcs.c tools/facts/pcs.h \
 	tools/facts/remedy.c tools/facts/remedy.h \
@@ -141,7 +142,8 @@ libadmin_a_SOURCES = \
 	tools/rules.c tools/rules.def tools/rules.h
 libadmin_a_CPPFLAGS = $(AM_CPPFLAGS) $(XML_CFLAGS) $(CIB_CFLAGS) $(alert_cppflags) \
 	-DHOTWARM_DAEMON='"$(sbindir)/hotwarmd"'
-tool_libs = libadmin.a librecord.a libpaths.a $(ocf_libs) $(places_libs) $(tcp_libs) $(event_libs) \
+# libagents.a has the tables of parameters.
+tool_libs = libadmin.a libagents.a librecord.a libpaths.a $(ocf_libs) $(places_libs) $(tcp_libs) $(event_libs) \
 	libarchive.a $(pure_libs) libusage.a $(JANSSON_LIBS) $(XML_LIBS) $(CRYPTO_LIBS) $(DLOPEN_LIBS) -lm
 
 # hotwarm metrics, and the page that it serves.

@@ -10,6 +10,7 @@
 #include "agents/common/started.h"
 #include "agents/database/rules/node_list.h"
 #include "agents/database/site/link.h"
+#include "agents/database/site/link_hosts.h"
 #include "lib/lease_limits.h"
 #include "lib/ocf.h"
 
@@ -39,6 +40,11 @@ enum database_param {
     DATABASE_SITE_STANDBY,
     DATABASE_PARAMS
 };
+
+/* For ocf_param.kept_by: the resident processes (process.h) that go on with the value from their start.
+ * A reload that changes such a parameter restarts them. The lease's steps and role_command are new
+ * processes each time, and always have the current values. */
+enum { KEPT_BY_PULSE = 1, KEPT_BY_HTTP = 2, KEPT_BY_SITE = 4 };
 
 enum { DATABASE_POOLERS_BYTES = 1024 };
 

@@ -12,13 +12,17 @@
 #include "tools/doctor/doctor.h"
 #include "tools/facts/corosync.h"
 #include "tools/facts/firewall.h"
+#include "tools/facts/parameter.h"
 #include "tools/facts/reports.h"
 
 enum { ASK_MS = 3000 };
 
+/* The server's own default. The agent has none, because it reads the configuration. */
+#define CONFIGURED_PORT "6379"
+
 static const struct port {
     const char *agent; /* NULL: the HTTP check of any database */
-    const char *parameter, *fallback;
+    const char *parameter;
     const char
         *bind; /* the parameter that limits the addresses it listens on */
     enum {
@@ -28,12 +32,12 @@ static const struct port {
     } listens;
     bool optional; /* without it, the resource is only slower */
 } ports[] = {
-    {"pgsql", "pgport", "5432", "pghost", ALWAYS, false},
-    {"mysql", "replication_port", "3306", "bind_address", ALWAYS, false},
-    {"mysql", "copy_port", "4444", "", FOR_A_COPY, false},
-    {"redis", "port", "6379", "bind_address", CONFIGURED, false},
-    {"replica", "lane_port", "", "", ALWAYS, true},
-    {NULL, "http_port", "", "", ALWAYS, false},
+    {"pgsql", "pgport", "pghost", ALWAYS, false},
+    {"mysql", "replication_port", "bind_address", ALWAYS, false},
+    {"mysql", "copy_port", "", FOR_A_COPY, false},
+    {"redis", "port", "bind_address", CONFIGURED, false},
+    {"replica", "lane_port", "", ALWAYS, true},
+    {NULL, "http_port", "", ALWAYS, false},
 };
 
 /* As struct knock has it. */
@@ -88,9 +92,10 @@ static void judge(json_t *result, const struct group *group,
 
 static const char *number_of(const struct group *group, const struct port *port)
 {
-    const char *given = cluster_parameter(group->resource, port->parameter);
+    const char *number = parameter_text(group->resource, port->parameter);
 
-    return given[0] != '\0' ? given : port->fallback;
+    return number[0] == '\0' && port->listens == CONFIGURED ? CONFIGURED_PORT
+                                                            : number;
 }
 
 /* Whether this node can try that port itself. */
@@ -101,7 +106,7 @@ static bool is_known(const struct group *group, const struct port *port)
     return runs_on(group, local) && number_of(group, port)[0] != '\0' &&
            (port->listens != CONFIGURED ||
             cluster_parameter(group->resource, port->parameter)[0] != '\0' ||
-            knock(address_of(group->cluster, local), port->fallback) == 0);
+            knock(address_of(group->cluster, local), CONFIGURED_PORT) == 0);
 }
 
 static void try_from_here(json_t *result, const struct group *group,

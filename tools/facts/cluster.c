@@ -12,6 +12,7 @@
 #include "tools/facts/corosync.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/pacemaker.h"
+#include "tools/facts/parameter.h"
 #include "tools/facts/run.h"
 #include "tools/facts/sbd.h"
 #include "tools/output/report.h"
@@ -331,15 +332,15 @@ bool cluster_needs_members(const json_t *resource)
 
 bool cluster_is_strict(const json_t *resource)
 {
-    return cluster_is_true(cluster_parameter(resource, "sync_strict"), false);
+    return parameter_number(resource, "sync_strict") == 1;
 }
 
 uint64_t cluster_standbys_wanted(const json_t *resource)
 {
-    uint64_t given =
-        strtoull(cluster_parameter(resource, "sync_standbys"), NULL, 10);
+    const int64_t wanted = parameter_number(resource, "sync_standbys");
 
-    return given > 0 ? given : 1;
+    /* An agent without the parameter waits for one. */
+    return wanted > 0 ? (uint64_t)wanted : 1;
 }
 
 bool cluster_is_sticky(const json_t *resource)
@@ -392,8 +393,7 @@ uint64_t cluster_instances(const json_t *cluster, const json_t *resource)
 
 uint64_t cluster_expected_voters(const json_t *cluster, const json_t *resource)
 {
-    uint64_t given =
-        strtoull(cluster_parameter(resource, "expected_voters"), NULL, 10);
+    uint64_t given = (uint64_t)parameter_number(resource, "expected_voters");
     uint64_t instances = cluster_instances(cluster, resource);
 
     return given != 0 ? given

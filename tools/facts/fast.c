@@ -2,11 +2,10 @@
 
 #include <string.h>
 
-#include "lib/lease_limits.h"
-#include "lib/ocf.h"
+#include "tools/facts/parameter.h"
 #include "tools/facts/run.h"
 
-enum { FEWEST_VOTERS = 3, DEFAULT_LEASE_MS = 400 };
+enum { FEWEST_VOTERS = 3 };
 
 bool fast_is_set(const json_t *database)
 {
@@ -65,14 +64,7 @@ bool fast_covers_cluster(const json_t *cluster)
 
 uint64_t fast_lease_ms(const json_t *database)
 {
-    static const struct ocf_param lease = {
-        .type = OCF_TYPE_TIME, .min = LEASE_MIN_MS, .max = LEASE_MAX_MS};
-    int64_t ms;
-
-    return ocf_parse(&lease, cluster_parameter(database, "failover_timeout"),
-                     &ms) == 0
-               ? (uint64_t)ms
-               : DEFAULT_LEASE_MS;
+    return (uint64_t)parameter_number(database, "failover_timeout");
 }
 
 bool fast_has_nftables(void)

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "tools/facts/cluster.h"
+#include "tools/facts/parameter.h"
 
 const json_t *pooler_find(const json_t *cluster, const json_t *database)
 {
@@ -20,7 +21,5 @@ const json_t *pooler_find(const json_t *cluster, const json_t *database)
 
 const char *pooler_port(const json_t *database)
 {
-    const char *port = cluster_parameter(database, "pooler_port");
-
-    return *port != '\0' ? port : "6432";
+    return parameter_text(database, "pooler_port");
 }

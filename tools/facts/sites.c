@@ -11,6 +11,7 @@
 #include "lib/event.h"
 #include "tools/facts/cluster.h"
 #include "tools/facts/hearsay.h"
+#include "tools/facts/parameter.h"
 #include "tools/facts/reports.h"
 #include "tools/facts/run.h"
 #include "tools/output/findings.h"
@@ -214,11 +215,12 @@ const char *sites_service(const json_t *tree)
 
 /* ---- the path ---- */
 
+/* All database agents have the same default. */
 static const char *port_of(const json_t *parameters)
 {
     return tree_has(parameters, "site_port")
                ? tree_get_text(parameters, "site_port")
-               : "7420";
+               : parameter_default("pgsql", "site_port");
 }
 
 /* Returns as run_tool. *said is the answer or the error, and the caller frees it. */

@@ -8,6 +8,7 @@
 #include "agents/database/rules/node_list.h"
 #include "tools/facts/cluster.h"
 #include "tools/facts/corosync.h"
+#include "tools/facts/parameter.h"
 #include "tools/facts/pooler.h"
 #include "tools/facts/run.h"
 #include "tools/facts/systemd.h"
@@ -125,12 +126,10 @@ void setup_pooler_wish(const struct setup_wish *wish, const json_t *cluster,
 void setup_pooler_values(const json_t *result, const json_t *database,
                          json_t *values)
 {
-    const char *user = cluster_parameter(database, "pgdba");
-
     tree_text(values, "binfile", HOTWARM_PGBOUNCER);
     tree_text(values, "cmdline_options", POOLER_OPTIONS "%s",
               tree_get_text(result, "name"));
-    tree_string(values, "user", *user != '\0' ? user : "postgres");
+    tree_string(values, "user", parameter_text(database, "pgdba"));
     tree_text(values, "term_signals", "INT");
     tree_text(values, "stop_timeout", "5s");
 }

@@ -8,6 +8,7 @@
 #include <strings.h>
 
 #include "tools/facts/cluster.h"
+#include "tools/facts/parameter.h"
 #include "tools/output/findings.h"
 
 /* Resolves links if the file is on this node; removes needless slashes in any case. */
@@ -73,18 +74,19 @@ static bool same_dir(const char *config, const char *other)
 static const struct own {
     const char *agent, *parameter;
     bool (*same)(const char *one, const char *other);
-    const char *usual; /* the agent's defaults, as a pattern for glob */
+    /* What the agent may find if the parameter has no default, as a pattern for glob. */
+    const char *usual;
     const char *label; /* NULL: the parameter */
 } owns[] = {
     {"pgsql", "pgdata", same_path, "/var/lib/{pgsql/data,postgresql/*/main}",
      NULL},
-    {"pgsql", "pgport", same_number, "5432", NULL},
+    {"pgsql", "pgport", same_number, NULL, NULL},
     {"mysql", "datadir", same_path, "/var/lib/mysql", NULL},
-    {"mysql", "socket", same_path, "/run/mysqld/mysqld.sock", NULL},
-    {"mysql", "replication_port", same_number, "3306", NULL},
+    {"mysql", "socket", same_path, NULL, NULL},
+    {"mysql", "replication_port", same_number, NULL, NULL},
     {"redis", "config", same_path, REDIS_CONFIGS, NULL},
     {"redis", "config", same_dir, REDIS_CONFIGS, "dir in its config"},
-    {"redis", "rundir", same_path, "/var/run/redis", NULL},
+    {"redis", "rundir", same_path, NULL, NULL},
     {"redis", "port", same_number, "6379", NULL},
 };
 
@@ -115,7 +117,7 @@ void setup_second_check(json_t *result, const char *name,
         size_t len = strlen(shared);
         if (tree_is(other, "agent", own->agent) &&
             is_shared(own, tree_get_text(parameters, own->parameter),
-                      cluster_parameter(other, own->parameter)))
+                      parameter_text(other, own->parameter)))
             snprintf(shared + len, sizeof shared - len, "%s%s",
                      len > 0 ? ", " : "",
                      own->label != NULL ? own->label : own->parameter);

@@ -9,7 +9,6 @@
 #include <sys/wait.h>
 #include <syslog.h>
 #include <unistd.h>
-#include <xxhash.h>
 
 #include "agents/common/followers.h"
 #include "agents/common/paths.h"
@@ -19,7 +18,6 @@
 #include "agents/database/support/run_dir.h"
 #include "lib/buf.h"
 #include "lib/newer_calls.h"
-#include "lib/version.h"
 
 enum {
     TICK_MS = 1000,
@@ -42,16 +40,11 @@ static void complain(const struct ocf *ocf, const char *why)
  * new process would have no secret. */
 static bool note_wanted(const struct ocf *ocf)
 {
-    const char *hosts = ocf_text(ocf, DATABASE_SITE_NODES);
-    const char *copy_port = getenv("OCF_RESKEY_copy_port");
-    char secret[CLUSTER_SECRET_ID_BYTES];
+    char secret[CLUSTER_SECRET_ID_BYTES], identity[PROCESS_IDENTITY_BYTES];
 
     return link_secret_identify(ocf, secret) &&
-           run_dir_note(ocf, LINK_WANTED, "%jx %u %.8s %s %s",
-                        (uintmax_t)XXH64(hosts, strlen(hosts), 0),
-                        (unsigned)ocf_number(ocf, DATABASE_SITE_PORT),
-                        copy_port != NULL ? copy_port : "", secret,
-                        version_text);
+           run_dir_note(ocf, LINK_WANTED, "%s",
+                        process_identify(ocf, PROCESS_SITE, secret, identity));
 }
 
 void link_keeper_tend(const struct ocf *ocf)

@@ -61,6 +61,7 @@ bool mysql_param_acknowledges(const struct ocf *ocf, const char *node,
            !node_list_has(ocf_text(ocf, DATABASE_NOSYNC), node);
 }
 
+const size_t mysql_param_count = MYSQL_PARAMS;
 const struct ocf_param mysql_param_table[MYSQL_PARAMS] = {
 #include "agents/database/param.def"
     [MYSQL_SYNC] = DATABASE_PARAM_SYNC("sync", "semi"),
@@ -190,6 +191,7 @@ const struct ocf_param mysql_param_table[MYSQL_PARAMS] = {
         {.name = "copy_port",
          .type = OCF_TYPE_INTEGER,
          .flags = OCF_RELOADABLE,
+         .kept_by = KEPT_BY_SITE,
          .fallback = "4444",
          .min = 1,
          .max = 65535,

@@ -38,6 +38,7 @@ enum mysql_param {
 };
 
 extern const struct ocf_param mysql_param_table[MYSQL_PARAMS];
+extern const size_t mysql_param_count; /* for the tool */
 
 bool mysql_param_is_semi(const struct ocf *ocf);
 

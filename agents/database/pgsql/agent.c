@@ -12,6 +12,7 @@
 #include "agents/agents.h"
 #include "agents/common/paths.h"
 #include "agents/database/actions/database.h"
+#include "agents/database/node/pooler.h"
 #include "agents/database/pgsql/account.h"
 #include "agents/database/pgsql/backup.h"
 #include "agents/database/pgsql/driver.h"
@@ -42,6 +43,32 @@ static unsigned acks(const struct ocf *ocf)
 {
     return pgsql_param_is_sync(ocf) ? (unsigned)ocf_number(ocf, PGSQL_STANDBYS)
                                     : 0;
+}
+
+/* libpq takes the last value of a keyword, so this one replaces the agent's time-out for a standby. */
+static bool has_options(const char *conninfo)
+{
+    return fnmatch("?(*[[:space:]'])options*([[:space:]])=*", conninfo,
+                   FNM_EXTMATCH) == 0;
+}
+
+static const char *clash(const struct ocf *ocf, size_t *param)
+{
+    const char *why = pooler_clash(ocf, param);
+
+    if (why != NULL || (why = link_clash(ocf, param)) != NULL)
+        return why;
+    *param = PGSQL_CONNINFO;
+    if (link_is_set(ocf) && has_options(ocf_text(ocf, PGSQL_CONNINFO)))
+        return "with site_nodes, it may have any keyword but options";
+    if (pgsql_param_is_sync(ocf))
+        return NULL;
+    *param = DATABASE_STRICT;
+    if (ocf_number(ocf, DATABASE_STRICT) != 0)
+        return "must be false with rep_mode=async";
+    *param = PGSQL_STANDBYS;
+    return ocf_number(ocf, PGSQL_STANDBYS) > 1 ? "must be 1 with rep_mode=async"
+                                               : NULL;
 }
 
 static pid_t find_unmanaged(const struct ocf *ocf)
@@ -261,7 +288,7 @@ const struct ocf_agent agents_pgsql = {
                 "(ocf:hotwarm:replica) records which node has which writes.",
     .params = pgsql_param_table,
     .param_count = PGSQL_PARAMS,
-    .clash = pgsql_param_clash,
+    .clash = clash,
     .stalls = database_stalls,
     .actions = database_actions,
     .action_count = DATABASE_ACTIONS,

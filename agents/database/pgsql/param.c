@@ -1,10 +1,7 @@
 #include "agents/database/pgsql/param.h"
 
 #include <arpa/inet.h>
-#include <fnmatch.h>
 #include <string.h>
-
-#include "agents/database/node/pooler.h"
 
 /* PostgreSQL truncates longer names. */
 static bool is_role(const char *text)
@@ -32,6 +29,7 @@ static bool is_address(const char *text)
         .shortdesc = (SHORT), .longdesc = (LONG)                               \
     }
 
+const size_t pgsql_param_count = PGSQL_PARAMS;
 const struct ocf_param pgsql_param_table[PGSQL_PARAMS] = {
 #include "agents/database/param.def"
     [PGSQL_MODE] = DATABASE_PARAM_SYNC("rep_mode", "sync"),
@@ -239,30 +237,4 @@ bool pgsql_param_is_sync(const struct ocf *ocf)
 bool pgsql_param_has_pooler(const struct ocf *ocf)
 {
     return *ocf_text(ocf, PGSQL_POOLER_ADDRESS) != '\0';
-}
-
-/* libpq takes the last value of a keyword, so this one replaces the agent's time-out for a standby. */
-static bool has_options(const char *conninfo)
-{
-    return fnmatch("?(*[[:space:]'])options*([[:space:]])=*", conninfo,
-                   FNM_EXTMATCH) == 0;
-}
-
-const char *pgsql_param_clash(const struct ocf *ocf, size_t *param)
-{
-    const char *why = pooler_clash(ocf, param);
-
-    if (why != NULL || (why = link_clash(ocf, param)) != NULL)
-        return why;
-    *param = PGSQL_CONNINFO;
-    if (link_is_set(ocf) && has_options(ocf_text(ocf, PGSQL_CONNINFO)))
-        return "with site_nodes, it may have any keyword but options";
-    if (pgsql_param_is_sync(ocf))
-        return NULL;
-    *param = DATABASE_STRICT;
-    if (ocf_number(ocf, DATABASE_STRICT) != 0)
-        return "must be false with rep_mode=async";
-    *param = PGSQL_STANDBYS;
-    return ocf_number(ocf, PGSQL_STANDBYS) > 1 ? "must be 1 with rep_mode=async"
-                                               : NULL;
 }

@@ -51,14 +51,12 @@ enum pgsql_param {
 };
 
 extern const struct ocf_param pgsql_param_table[PGSQL_PARAMS];
+extern const size_t pgsql_param_count; /* for the tool */
 
 /* Whether a commit waits for a standby. */
 bool pgsql_param_is_sync(const struct ocf *ocf);
 
 /* Whether the nodes keep the files of a PgBouncer (pgbouncer.h). */
 bool pgsql_param_has_pooler(const struct ocf *ocf);
-
-/* For ocf_agent.clash. */
-const char *pgsql_param_clash(const struct ocf *ocf, size_t *param);
 
 #endif

@@ -28,6 +28,7 @@ static bool is_empty(const char *text)
 static const char file_allowed[] =
     "letters, digits, '-', '_', '.'; first a letter or digit";
 
+const size_t redis_param_count = REDIS_PARAMS;
 const struct ocf_param redis_param_table[REDIS_PARAMS] = {
 #include "agents/database/param.def"
     [REDIS_BIN] = DATABASE_PARAM_PATH("bin", OCF_AT_START, NULL,

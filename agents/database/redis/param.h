@@ -23,5 +23,6 @@ enum redis_param {
 };
 
 extern const struct ocf_param redis_param_table[REDIS_PARAMS];
+extern const size_t redis_param_count; /* for the tool */
 
 #endif

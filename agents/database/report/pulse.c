@@ -7,45 +7,32 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "agents/common/callback.h"
 #include "agents/database/support/process.h"
 #include "agents/database/support/run_dir.h"
-#include "lib/buf.h"
-#include "lib/version.h"
 
 enum { RECENT_MS = 400, PAUSE_MS = 1 };
 
+#define IDENTITY "pulse.parameters"
 #define LOGIN "pulse.login"
 #define MOVES_LAST_S "600"
 
 /* --- the process --- */
 
-/* Stores the reloadable parameters that the process uses. True: they have changed. */
-static bool renew_parameters(const struct ocf *ocf)
-{
-    struct buf text = {0};
-    char path[PATH_MAX];
-    int rc;
-
-    buf_printf(
-        &text, "%s\n%s\n%s\n%s\n%s", version_text,
-        ocf_given(ocf, DATABASE_STALL) ? ocf_text(ocf, DATABASE_STALL) : "",
-        ocf_text(ocf, DATABASE_FAILOVER), ocf_text(ocf, DATABASE_NOFAILOVER),
-        ocf_text(ocf, DATABASE_DELAYED));
-    buf_u8(&text, 0);
-    rc = callback_store(run_dir_path(ocf, "pulse.parameters", path), &text);
-    buf_free(&text);
-    return rc == 0;
-}
-
 void pulse_tend(const struct ocf *ocf)
 {
+    char identity[PROCESS_IDENTITY_BYTES], noted[RUN_DIR_NOTE_BYTES];
     int rc;
 
-    if (!renew_parameters(ocf) && process_signal(ocf, PROCESS_PULSE, 0))
+    if (strcmp(process_identify(ocf, PROCESS_PULSE, "", identity),
+               run_dir_read_note(ocf, IDENTITY, noted)) == 0 &&
+        process_signal(ocf, PROCESS_PULSE, 0))
         return;
-    process_end(ocf, PROCESS_PULSE);
+    /* If /run is full, a pulse with older parameters is better than none. */
     rc = process_save(ocf, PROCESS_PULSE);
+    if (rc == 0 || rc == EALREADY) {
+        process_end(ocf, PROCESS_PULSE);
+        run_dir_note(ocf, IDENTITY, "%s", identity);
+    }
     if ((rc != 0 && rc != EALREADY) || !process_start(ocf, PROCESS_PULSE))
         ocf_log(ocf, LOG_WARNING, "cannot start hotwarm-pulse");
     process_forget(ocf, PROCESS_PULSE);

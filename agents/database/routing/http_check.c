@@ -6,7 +6,6 @@
 #include "agents/database/report/pulse.h"
 #include "agents/database/support/process.h"
 #include "agents/database/support/run_dir.h"
-#include "lib/version.h"
 
 enum { LOOK_MS = 1000 };
 
@@ -77,22 +76,21 @@ enum http_role http_check_role(const struct ocf *ocf)
 
 /* --- the process --- */
 
+/* Of nosync, it keeps only whether this node is named. A restart closes the port for a moment, so a
+ * change for another node must not cause one. */
 static const char *identity(const struct ocf *ocf,
-                            char text[RUN_DIR_NOTE_BYTES])
+                            char text[PROCESS_IDENTITY_BYTES])
 {
     const char *self = getenv("OCF_RESKEY_CRM_meta_on_node");
+    const bool nosync =
+        self != NULL && node_list_has(ocf_text(ocf, DATABASE_NOSYNC), self);
 
-    snprintf(text, RUN_DIR_NOTE_BYTES, "%u %d %s",
-             (unsigned)ocf_number(ocf, DATABASE_HTTP_PORT),
-             self != NULL &&
-                 node_list_has(ocf_text(ocf, DATABASE_NOSYNC), self),
-             version_text);
-    return text;
+    return process_identify(ocf, PROCESS_HTTP, nosync ? "nosync" : "", text);
 }
 
 bool http_check_is_current(const struct ocf *ocf)
 {
-    char wanted[RUN_DIR_NOTE_BYTES], own[RUN_DIR_NOTE_BYTES];
+    char wanted[RUN_DIR_NOTE_BYTES], own[PROCESS_IDENTITY_BYTES];
 
     return strcmp(run_dir_read_note(ocf, HTTP_CHECK_WANTED, wanted),
                   identity(ocf, own)) == 0;
@@ -100,7 +98,7 @@ bool http_check_is_current(const struct ocf *ocf)
 
 void http_check_tend(const struct ocf *ocf)
 {
-    char own[RUN_DIR_NOTE_BYTES];
+    char own[PROCESS_IDENTITY_BYTES];
 
     if (ocf_number(ocf, DATABASE_HTTP_PORT) == 0) {
         process_end(ocf, PROCESS_HTTP);

@@ -13,30 +13,10 @@
 #include "agents/database/site/link_secret.h"
 #include "agents/database/support/process.h"
 #include "agents/database/support/run_dir.h"
-#include "agents/vip/ip.h"
 
 bool link_is_set(const struct ocf *ocf)
 {
     return ocf_given(ocf, DATABASE_SITE_NODES);
-}
-
-bool link_are_hosts(const char *text)
-{
-    size_t count = 0;
-
-    while (*(text += strspn(text, NODE_LIST_SEPARATORS)) != '\0') {
-        const size_t len = strcspn(text, NODE_LIST_SEPARATORS);
-        char host[NODES_NAME_BYTES];
-        struct ip ip;
-
-        snprintf(host, sizeof host, "%.*s", (int)len, text);
-        text += len;
-        if (++count > LINK_NODES || len >= sizeof host ||
-            !node_list_is_list(host) || node_list_has(text, host) ||
-            (strchr(host, ':') != NULL && !ip_parse(host, &ip)))
-            return false;
-    }
-    return count > 0;
 }
 
 const char *link_clash(const struct ocf *ocf, size_t *param)

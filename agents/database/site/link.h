@@ -29,8 +29,7 @@ bool link_is_set(const struct ocf *ocf);
 /* Of site_standby. */
 #define LINK_NEEDS_NODES "needs site_nodes, the nodes of the active site"
 
-/* For the parameter site_nodes, and for ocf_agent.clash. Only validate-all refuses that. */
-bool link_are_hosts(const char *text);
+/* For ocf_agent.clash. Only validate-all refuses that. */
 const char *link_clash(const struct ocf *ocf, size_t *param);
 
 /* A password that both sites know, as cluster_secret makes it. False: the secret's file is bad, and

@@ -9,9 +9,12 @@
 #include <sys/wait.h>
 #include <syslog.h>
 #include <unistd.h>
+#include <xxhash.h>
 
 #include "agents/common/callback.h"
+#include "agents/database/param.h"
 #include "agents/database/support/run_dir.h"
+#include "lib/version.h"
 
 enum { LOOK_MS = 50, LINGER_MS = 3000, END_MS = 1000, FILES = 4 };
 
@@ -20,6 +23,7 @@ static const struct row {
     const char *name; /* NULL: process_settle leaves it */
     /* Its start and its end are waited for. Otherwise a new one waits for the lock. */
     bool awaited;
+    unsigned keeps;                  /* its bit in ocf_param.kept_by */
     const char *parameter, *failure; /* that note replaces the log */
     const char *mark;         /* without this file, there is nothing to end */
     const char *files[FILES]; /* the others that end with it */
@@ -27,14 +31,16 @@ static const struct row {
     [PROCESS_LEASE] = {"resident", "callback", "resident.lock",
                        .awaited = true},
     [PROCESS_PULSE] = {"pulse", "pulse.callback", "pulse.lock", "hotwarm-pulse",
-                       .awaited = true, .files = {PULSE_SHEET}},
+                       .awaited = true, .keeps = KEPT_BY_PULSE,
+                       .files = {PULSE_SHEET}},
     [PROCESS_HTTP] = {"http-check", "http.callback", "http.lock",
-                      "hotwarm-check", .parameter = "http_port",
-                      .failure = HTTP_CHECK_FAILURE, .mark = HTTP_CHECK_WANTED,
+                      "hotwarm-check", .keeps = KEPT_BY_HTTP,
+                      .parameter = "http_port", .failure = HTTP_CHECK_FAILURE,
+                      .mark = HTTP_CHECK_WANTED,
                       .files = {HTTP_CHECK_ROLE, "http.callback",
                                 HTTP_CHECK_FAILURE}},
     [PROCESS_SITE] = {"site-link", "site.callback", "site.lock", "hotwarm-site",
-                      .mark = "site.callback",
+                      .keeps = KEPT_BY_SITE, .mark = "site.callback",
                       .files = {LINK_WANTED, LINK_SOCKET, LINK_FAILURE}},
     [PROCESS_ROLE] = {"role-command", "role.callback",
                       .parameter = "role_command",
@@ -68,6 +74,27 @@ bool process_is_saved(const struct ocf *ocf, enum process which)
 void process_forget(const struct ocf *ocf, enum process which)
 {
     run_dir_remove(ocf, ROWS[which].callback);
+}
+
+static uint64_t add_text(uint64_t hash, const char *text)
+{
+    return XXH64(text, strlen(text) + 1, hash);
+}
+
+const char *process_identify(const struct ocf *ocf, enum process which,
+                             const char *more,
+                             char identity[PROCESS_IDENTITY_BYTES])
+{
+    uint64_t hash = add_text(add_text(0, version_text), more);
+    const struct ocf_param *param;
+
+    /* A default that is written out counts as a change: stall_timeout then moves a primary. */
+    for (size_t i = 0; (param = ocf_param_at(ocf, i)) != NULL; i++) {
+        if ((param->kept_by & ROWS[which].keeps) != 0)
+            hash = add_text(hash, ocf_given(ocf, i) ? ocf_text(ocf, i) : "");
+    }
+    snprintf(identity, PROCESS_IDENTITY_BYTES, "%016" PRIx64, hash);
+    return identity;
 }
 
 pid_t process_call(const struct ocf *ocf, enum process which,

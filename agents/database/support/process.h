@@ -40,6 +40,13 @@ int process_save(const struct ocf *ocf, enum process which);
 bool process_is_saved(const struct ocf *ocf, enum process which);
 void process_forget(const struct ocf *ocf, enum process which);
 
+/* Differs if the process has to be restarted: for another build, or another value of a parameter that it
+ * keeps (param.h). `more` is whatever else it depends on. */
+enum { PROCESS_IDENTITY_BYTES = 17 };
+const char *process_identify(const struct ocf *ocf, enum process which,
+                             const char *more,
+                             char identity[PROCESS_IDENTITY_BYTES]);
+
 /* Both use the saved parameters. The second one starts any action, as callback_start does. */
 bool process_start(const struct ocf *ocf, enum process which);
 pid_t process_call(const struct ocf *ocf, enum process which,

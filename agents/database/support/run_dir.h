@@ -15,7 +15,7 @@
  *   callback          fast           the parameters for steps; while a resident process is wanted
  *   gate              gate           a note: what its table covers; while there is one
  *   pulse.1           beat           its judgement; until a stop
- *   pulse.parameters  pulse          what that process was started with; until they change
+ *   pulse.parameters  pulse          a note: what that process was started with; until that changes
  *   pulse.callback    pulse          all parameters; while it is being started
  *   pulse.login       pulse          a note: when an action last logged in; until the next
  *   drill             drill_step     the client's journal; until the drill ends
