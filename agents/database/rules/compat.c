@@ -13,7 +13,10 @@ void compat_restore_appendix(const char *text, const char *appendix,
     /* An appendix that does not parse belongs to a record that was deleted since. */
     record_parse(buf_text(&whole), record);
     buf_free(&whole);
-    /* That agent may have let the term continue, and ended it again. */
+    /*
+     * The older agent may have let the term continue, and ended it again. A
+     * standby may then have acknowledged more than its saved `received` says.
+     */
     for (size_t i = 0; i < record->count; i++)
         record->nodes[i].received.count = 0;
 }

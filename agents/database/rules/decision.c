@@ -10,8 +10,12 @@
 #include "agents/database/rules/site.h"
 #include "agents/database/rules/state.h"
 
-/* Its newest write is neither in the term's base nor of this term. `term`: the one in which
- * it got that write, or a later one. A relay may yet get such a write, so there decision_join decides. */
+/*
+ * Whether the newest write of `position` is neither in the term's base nor of
+ * this term. `term` is the one in which the node got that write, or a later
+ * one. At a standby site, the relay may still receive that write, so
+ * decision_join compares the node with the relay instead.
+ */
 static bool has_diverged(const struct record *record, uint64_t term,
                          const struct position *position)
 {
@@ -37,8 +41,12 @@ static bool has_passed_fork(const struct record *record,
            !position_has(record_had(primary), position);
 }
 
-/* The donor may have been replaced as primary since the copy began, and the copy may have begun
- * again. If it has a write of this term, it comes from this term's primary. */
+/*
+ * Whether a finished copy has writes that the current primary lacks. That can
+ * happen if the primary was replaced after the copy began. But the copy may
+ * also have begun again since: if it has a write of this term, it comes from
+ * this term's primary.
+ */
 static bool has_copy_diverged(const struct record *record,
                               const struct record_node *node,
                               const struct position *copy)
@@ -75,7 +83,10 @@ static void compare_with_last(const struct record *record,
                               const struct provenance_data *data)
 {
     bool conclusive = needed_is_conclusive(record, node);
-    /* It has lost writes, as when its directory was emptied. */
+    /*
+     * The node has lost writes since its last report, as when its directory was
+     * emptied.
+     */
     bool less = node->term == record->term &&
                 provenance_has_lost(record, node, &data->position);
 
@@ -157,7 +168,11 @@ bool decision_is_surprised(const struct record *record, const char *self,
            (provenance == PROVENANCE_STRAY && !node->diverged);
 }
 
-/* Whether a node waits to learn that the relay has reached its position, or has left it aside. */
+/*
+ * Whether a node that was ahead of the relay's last note waits for a new one,
+ * because the relay has now reached the node's position, or has taken another
+ * branch.
+ */
 static bool is_note_awaited(const struct record *record,
                             const struct position *position)
 {
@@ -309,7 +324,7 @@ static bool holds(const struct record *record, const struct record_node *node,
            position_has(&node->position, needed);
 }
 
-/* Whether a running server certainly has all of `needed`. */
+/* Whether a running server has all of `needed`, and is not `unverified`. */
 static bool is_verified(const struct record *record,
                         const struct position *needed,
                         const struct decision_policy *policy)
@@ -328,7 +343,10 @@ bool decision_is_backlog_available(const struct record *record,
                                    const struct position *received,
                                    const struct decision_policy *policy)
 {
-    /* A successor that may accept a loss need not fetch it. */
+    /*
+     * With `despite_loss`, the successor may open without fetching the backlog,
+     * so it is not enough that the standby could send it.
+     */
     return (policy->sends_backlog && !policy->despite_loss) ||
            is_verified(record, received, policy);
 }
@@ -408,7 +426,7 @@ static bool plan_promotion(const struct record *record,
     return false;
 }
 
-/* It is in the middle of a copy, or was emptied. */
+/* Whether the node is in the middle of a copy, or was emptied. */
 static bool has_no_data(const struct record_node *node)
 {
     return node->position.count == 0 &&
@@ -525,8 +543,13 @@ static const struct record_node *running_standby(
     return claimed ? best : NULL;
 }
 
-/* Such a claim never wins. With synchronous replication it is not dropped either: the
- * administrator decides. */
+/*
+ * Returns the position that a promotion needs. A restarted server may lack
+ * writes that its position names, so it never wins against a standby that kept
+ * running. With asynchronous replication, that standby's position is enough.
+ * With synchronous replication it may lack acknowledged writes, so the result
+ * is NULL, and the administrator decides.
+ */
 static const struct position *uncontested(const struct record *record,
                                           const struct position *needed,
                                           const struct decision_policy *policy)
@@ -619,7 +642,10 @@ static bool needs_administrator(const struct record *record,
     return foreign != NULL;
 }
 
-/* Whether a running standby has yet to apply writes that `best` lacks. These are not lost. */
+/*
+ * Whether a running standby has yet to apply writes that `best` lacks. Those
+ * writes are not lost, so even `despite_loss` waits for them.
+ */
 static bool has_backlog_beyond(const struct record *record,
                                const struct record_node *best,
                                const struct decision_policy *running)
@@ -634,7 +660,11 @@ static bool has_backlog_beyond(const struct record *record,
     return false;
 }
 
-/* Until it has opened, an adopted standby still reports its unapplied relay log. */
+/*
+ * Whether `own` still has the data that `hotwarm adopt` chose.
+ * needed_by_primary may refuse such a node: until it has opened, an adopted
+ * standby still reports its unapplied relay log.
+ */
 static bool is_as_adopted(const struct record *record,
                           const struct record_node *own)
 {
@@ -683,7 +713,10 @@ void decision_promote(const struct record *record, const char *self,
             decision_explain_unlogged(record->primary, policy, decision);
         return;
     }
-    /* A copy takes long, and one from a server that does not run never ends. */
+    /*
+     * Prefer a plan without a whole copy, which takes long. Then prefer a
+     * source that runs, because a copy from a stopped server never ends.
+     */
     if (plan_without_loss(record, own, &without_copies, decision) &&
         decision->verdict != VERDICT_REBUILD)
         return;
@@ -760,6 +793,9 @@ void decision_join(const struct record *record, const char *self,
     node->term = record->term;
     node->unbroken = 0;
     node->position = *position;
-    /* The change in progress may have been about to exclude this node. */
+    /*
+     * A change of the members that is in progress may be about to exclude this
+     * node, which acknowledges writes from now on.
+     */
     members_cancel(&decision->next);
 }

@@ -71,33 +71,48 @@ struct decision_policy {
     const char *nofailover, *nosync, *leaving;
     const char *delayed; /* also in nofailover; unless strict, in nosync */
     bool keeps_delay;    /* that parameter may be wrong, so no delay ends */
-    /* Those of `expected` that the record lacks, for people; "": not known. */
+    /*
+     * For messages: the names of the expected nodes that have no entry in the
+     * record. "": not known.
+     */
     char unreported[DECISION_WHY_BYTES / 2];
-    /* For each of the record's nodes. silent: it cannot be a source. forgot: it can, but
-     * only for a whole copy. */
+    /*
+     * For each of the record's nodes. silent: it cannot send its writes to
+     * another node. forgot: its log no longer has them, so it can send only a
+     * whole copy.
+     */
     bool silent[RECORD_NODES], forgot[RECORD_NODES];
     /* absent: its server is not running. current: it has kept running since it last had the
      * newest writes. */
     bool absent[RECORD_NODES], current[RECORD_NODES];
-    bool answers[RECORD_NODES]; /* its server does, however far behind it is */
+    bool answers[RECORD_NODES]; /* its server answers, however far behind */
 };
 
 /* Records the position and the flags of an isolated server. */
 void decision_report(struct record *record, const char *self,
                      const struct provenance_data *data);
 
-/* In a term that is ending: records what a standby has received (`stop_receiving` of driver.h).
- * False: that proves nothing about the writes that it has acknowledged. */
+/*
+ * In a term that is ending: records what a standby has received
+ * (`stop_receiving` of driver.h). False, and nothing is recorded, if `received`
+ * may lack writes that the standby has acknowledged.
+ */
 bool decision_report_backlog(struct record *record, const char *self,
                              const struct position *received);
 
-/* Whether a successor can get those writes before that standby has applied them. */
+/*
+ * Whether a successor can get the writes up to `received` without waiting until
+ * the standby that holds them has applied them.
+ */
 bool decision_is_backlog_available(const struct record *record,
                                    const struct position *received,
                                    const struct decision_policy *policy);
 
-/* Whether decision_report would find foreign or stray data that the record does not have as
- * such, or no longer find them. */
+/*
+ * Whether the server's data contradict the record: they are foreign or stray
+ * and the record does not say so, or the record calls them foreign and they no
+ * longer are. decision_report would correct that.
+ */
 bool decision_is_surprised(const struct record *record, const char *self,
                            const struct provenance_data *data);
 
@@ -115,7 +130,10 @@ void decision_end_doubts(struct record *record,
  * there, and all other nodes need a copy. */
 void decision_rebase(struct record *record, const struct position *position);
 
-/* The commands that resolve a foreign node. */
+/*
+ * Writes the commands with which the administrator keeps or replaces a node's
+ * foreign data.
+ */
 void decision_explain_foreign(const struct record_node *node,
                               const struct decision_policy *policy,
                               char why[DECISION_WHY_BYTES]);
@@ -125,8 +143,11 @@ void decision_explain_nofailover(const char *node,
                                  const struct decision_policy *policy,
                                  char why[DECISION_WHY_BYTES]);
 
-/* The position of `self` must be final, or the verdict is to wait. Such a verdict that only
- * the administrator can end names the command. */
+/*
+ * Decides whether `self` may be promoted. Unless its position is final, the
+ * verdict is to wait. If only the administrator can end a wait, `why` names the
+ * command.
+ */
 void decision_promote(const struct record *record, const char *self,
                       const struct decision_policy *policy,
                       struct decision *decision);

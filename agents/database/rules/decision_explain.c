@@ -17,7 +17,10 @@ __attribute__((format(printf, 2, 3))) static void because(
     decision->reason = health_make_reason(HEALTH_OTHER, "");
 }
 
-/* Ends a reason with the ways out. `by_setting`: on_possible_loss would be one. */
+/*
+ * Appends to the reason the command that adopts `node`. `by_setting`:
+ * on_possible_loss=promote would end the wait too.
+ */
 static void or_adopt(struct decision *decision,
                      const struct decision_policy *policy, const char *node,
                      bool by_setting)
@@ -169,7 +172,10 @@ void decision_explain_wait(const struct record *record, const char *self,
     const struct record_node *standby = obstacles->standby,
                              *left = obstacles->left;
     const struct record_node *late = about_to_report(record, policy);
-    /* Adopting an empty node would replace all data. */
+    /*
+     * Never suggest an empty node: adopting it would replace the data of all
+     * others.
+     */
     const char *node = left != NULL && !left->empty ? left->name : "NODE";
     char missing[DECISION_WHY_BYTES / 2];
 

@@ -17,7 +17,10 @@
 /* What stands in the way of a promotion without loss. */
 struct decision_obstacles {
     const struct record_node *left; /* NULL: no node has usable data */
-    /* One that kept running, if only restarted servers claim the newest writes; or NULL. */
+    /*
+     * If only restarted servers claim the newest writes: a standby that kept
+     * running. Else NULL.
+     */
     const struct record_node *standby;
     bool vanished; /* all have reported, and the primary has returned empty */
     /* For each of the record's nodes: it may hold writes that it has not reported. */

@@ -33,7 +33,10 @@ static const struct health *previous(const struct fitness_view *view)
     return own != NULL ? &view->health[own - view->record.nodes] : &none;
 }
 
-/* Also true after the clock was set back. */
+/*
+ * If the clock was set back, the difference wraps around, and the wait counts
+ * as over.
+ */
 static bool has_lasted(const struct fitness_view *view, uint64_t since_ms,
                        uint64_t ms)
 {
@@ -101,7 +104,10 @@ const char *fitness_choose_donor(const struct fitness_view *view,
 
     if (own == NULL)
         return NULL;
-    /* A standby's defect may be in its data, and a copy would hide that. */
+    /*
+     * A standby that is not ready is no donor: its defect may be in its data,
+     * and a copy of them would hide that.
+     */
     for (size_t i = 0; i < record->count; i++)
         gone[i] = view->health[i].withdrawn ||
                   (view->health[i].state != HEALTH_UNKNOWN &&
@@ -132,7 +138,7 @@ static enum verdict verdict_for(const struct fitness_view *view,
     return decision.verdict;
 }
 
-/* Another node would be writable sooner than this one. */
+/* Whether another node would be writable sooner than this one. */
 static bool has_successor(const struct fitness_view *view)
 {
     struct decision_policy theirs = *view->policy;
@@ -237,7 +243,10 @@ static bool have_standbys_all_writes(const struct fitness_view *view)
     return missing < view->record.acks;
 }
 
-/* Pacemaker may choose any of the ready standbys. */
+/*
+ * Whether the primary can be moved. Pacemaker may choose any of the ready
+ * standbys, so every one of them must be able to serve.
+ */
 static bool is_replaceable(const struct fitness_view *view,
                            const struct health_defects *own)
 {
@@ -258,7 +267,11 @@ static bool is_replaceable(const struct fitness_view *view,
            !view->record.unlogged;
 }
 
-/* A standby that is behind is not compared with the primary: that one may be dead by now. */
+/*
+ * Whether another node should be promoted rather than this one. A standby that
+ * is only behind does not yield to the promoted node, because that may have
+ * died since it wrote its health.
+ */
 static bool has_fitter(const struct fitness_view *view,
                        const struct health *own)
 {
@@ -302,7 +315,11 @@ static bool has_candidate(const struct fitness_view *view)
     return false;
 }
 
-/* It has a backlog, and no planned move has chosen it. */
+/*
+ * Whether a promotion of this node would have to wait for its backlog, in a
+ * failover. In a planned move the old primary has reported, and this node may
+ * be the chosen target.
+ */
 static bool delays_failover(const struct fitness_view *view)
 {
     const struct record *record = &view->record;
@@ -330,7 +347,11 @@ static bool withholds(const struct fitness_view *view, struct health *health)
         health->fitness = HEALTH_UNFIT;
         health->impaired = false;
     }
-    /* Fencing may have used up the time before the promotion. */
+    /*
+     * The wait begins again when the node gives way. It may have been yielding
+     * since before its promotion, and a slow fencing would have used up that
+     * time.
+     */
     health->yields_ms =
         before->yields_ms != 0 && before->gave_way == health->gave_way
             ? before->yields_ms
@@ -357,7 +378,10 @@ static bool is_broken(const struct health *health)
     return health->state == HEALTH_STALLED || health->state == HEALTH_FOREIGN;
 }
 
-/* Sets `why`, and returns how long that may last before the primary is degraded. */
+/*
+ * Writes into `why` which redundancy the primary lacks, and returns how long
+ * that may last before the primary is degraded.
+ */
 static uint64_t find_missing_redundancy(const struct fitness_view *view,
                                         char why[HEALTH_WHY_BYTES])
 {
@@ -397,7 +421,10 @@ static uint64_t find_missing_redundancy(const struct fitness_view *view,
                                  : "writes wait for too few standbys";
     else if (standbys > 0 && successors == 0)
         lack = "no standby can take over (nofailover)";
-    /* The command at the end must not be cut off. */
+    /*
+     * A foreign node's reason ends with a command to type. Leave out our own
+     * text, so that the command is not cut off.
+     */
     if (broken && view->health[worst].state == HEALTH_FOREIGN)
         lack = "";
     if (worst < RECORD_NODES && (broken || lack[0] != '\0'))
@@ -406,7 +433,10 @@ static uint64_t find_missing_redundancy(const struct fitness_view *view,
                  view->health[worst].why);
     else
         snprintf(why, HEALTH_WHY_BYTES, "%s", lack);
-    /* A standby that has only just joined may be refused until the next monitor here. */
+    /*
+     * Allow the longer time while a standby has only just joined: it may be
+     * refused until the next monitor on this node.
+     */
     return lasting || (standbys == 0 && worst == RECORD_NODES)
                ? FITNESS_STALL_MS
                : FITNESS_SETTLE_MS;
@@ -414,7 +444,10 @@ static uint64_t find_missing_redundancy(const struct fitness_view *view,
 
 /* --- the verdict --- */
 
-/* It accepts writes, or did when it last answered, or only its site keeps it from that. */
+/*
+ * Whether this node counts as the serving primary: its server accepts writes,
+ * or did when it last answered, or is closed only because of the site's role.
+ */
 static bool is_serving(const struct fitness_view *view,
                        const struct health *health)
 {

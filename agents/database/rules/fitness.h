@@ -41,8 +41,11 @@ struct fitness_view {
 /* For a promoted node that cannot become writable now: whether another one should. */
 bool fitness_gives_way(const struct fitness_view *view);
 
-/* For a primary that has handed over to `node`: whether that is still opening, and needs neither
- * this node's report for it nor its acknowledgement of the first commit. */
+/*
+ * For a primary that has handed over to `node`: whether `node` is still
+ * opening, and can finish without this node. It must need neither this node's
+ * report, nor this node's acknowledgement of its first commit.
+ */
 bool fitness_opens_unaided(const struct fitness_view *view, const char *node);
 
 /* For a standby that lacks an import of the primary (position.h): whether to take the copy now.
@@ -50,8 +53,11 @@ bool fitness_opens_unaided(const struct fitness_view *view, const char *node);
 bool fitness_may_copy_import(const struct fitness_view *view, char *why,
                              size_t size);
 
-/* Whom this node asks for the copy with that ticket: a ready standby, or else `source`. NULL: its
- * request in the record stands, or it has no entry there. */
+/*
+ * The node that this one should ask for the copy with that ticket: a ready
+ * standby, or else `source`. NULL if the record already has this request and
+ * its donor is still fit, or if the record has no entry for this node.
+ */
 const char *fitness_choose_donor(const struct fitness_view *view,
                                  const char *source, const char *ticket);
 
@@ -60,7 +66,11 @@ const char *fitness_choose_donor(const struct fitness_view *view,
 bool fitness_may_succeed(const struct fitness_view *view, size_t i);
 
 struct fitness_verdict {
-    /* It is the primary, and has ready standbys. Each has answered its alarm, and would serve. */
+    /*
+     * This node is the primary, and has ready standbys. Each of them has
+     * checked itself since the primary's alarm (precondition.h), and would
+     * serve.
+     */
     bool replaceable;
     bool withholds; /* its promotion score */
     bool degraded;  /* a primary has lacked redundancy for too long */

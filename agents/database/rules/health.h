@@ -52,7 +52,10 @@ enum health_fitness {
     HEALTH_READY
 };
 
-/* What the tool has to know of a `why`, whose words may change. The name of a code never does. */
+/*
+ * The code of a `why`. The tool decides by it, because the sentence may be
+ * reworded, while the name of a code never changes.
+ */
 enum health_code {
     HEALTH_OTHER = 0,      /* nothing; or only a newer agent knows the code */
     HEALTH_POSSIBLE_LOSS,  /* a lost node may have writes that `node` lacks */
@@ -75,7 +78,7 @@ enum { HEALTH_DEFECTS = 128 };
 
 /* The node's defects, by their effect (precondition.h). */
 struct health_defects {
-    bool unready[HEALTH_DEFECTS]; /* of each row */
+    bool unready[HEALTH_DEFECTS]; /* for each precondition */
     bool unserving, unsafe;
     bool unknown;   /* the node has not looked for any */
     uint64_t alarm; /* that the primary has raised, or a standby has answered */

@@ -21,17 +21,21 @@ enum pulse_fault { PULSE_WELL = 0, PULSE_SERVER, PULSE_DISK, PULSE_LINK };
 
 enum {
     PULSE_FAULTS = PULSE_LINK + 1,
-    JUDGEMENT_GAP_MS = 500, /* between two steps: the caller stood still */
+    /*
+     * A longer time between two calls means that the caller itself stood still.
+     */
+    JUDGEMENT_GAP_MS = 500,
     JUDGEMENT_RECOVERY_MS = 2000
 };
 
 struct pulse_view {
     enum pulse_fault fault; /* has lasted long enough to be noted */
     bool unfit;             /* the node should not be the primary */
-    bool recovering;        /* is well, for less than JUDGEMENT_RECOVERY_MS */
+    /* the last fault ended less than JUDGEMENT_RECOVERY_MS ago */
+    bool recovering;
 };
 
-/* Begins as zeros, with a time-out. */
+/* The caller sets `timeout_ms`, and all else to zero. */
 struct judgement {
     uint64_t timeout_ms;
     uint64_t now_ms, recovered_ms;

@@ -27,7 +27,10 @@ const char *members_donor(const struct record *record, const char *self,
 {
     const struct record_node *own = record_get(record, self);
 
-    /* During a promotion, the others may lack writes that it needs. */
+    /*
+     * While a term ends, the node may need the copy for its own promotion, and
+     * other standbys may lack writes that it needs.
+     */
     if (own == NULL || record->ending)
         return otherwise;
     for (size_t i = 0; i < record->count; i++) {
@@ -158,7 +161,11 @@ bool members_settle(struct record *record)
     record->changing = false;
     for (size_t i = 0; i < record->count; i++) {
         record->nodes[i].member = record->nodes[i].next;
-        /* What it may have lost was written before the change began. */
+        /*
+         * A member may drop `unconfirmed`: whatever it has lost was written
+         * before the change began, and enough members have now confirmed those
+         * writes.
+         */
         record->nodes[i].next = record->nodes[i].unconfirmed = false;
     }
     return true;

@@ -55,18 +55,29 @@ void members_change(struct record *record, unsigned acks,
 bool members_settle(struct record *record);
 void members_cancel(struct record *record);
 
-/* Changes *joined, the result of decision_join for `record`, so that `self` follows with a delay. False: it may
- * hold a write's only copy outside the primary, until a change of the members has left it out. */
+/*
+ * Changes *joined, the result of decision_join for `record`, so that `self`
+ * follows with a delay. False: `self` must not follow yet. It is still a
+ * member, and may be the only standby that has an acknowledged write, until a
+ * change of the members has left it out.
+ */
 bool members_delay(const struct record *record, const char *self,
                    unsigned delay_s, struct record *joined);
 
-/* Called by a standby. */
+/*
+ * For a standby at `position`: confirms that it has reached the position of the
+ * change in progress.
+ */
 bool members_confirm(struct record *record, const char *self,
                      const struct position *position);
 
-/* For the member `self`, which follows: records a position that has reached the term's base, if the last one
- * might not identify its data after this term. That is so if it has forgotten the last one's authors, and with
- * a second site, where a member stays through any number of moves without a report. */
+/*
+ * For the member `self`, which follows: records its position once that has
+ * reached the term's base, if a later report could otherwise look like foreign
+ * data. That is so if the position has forgotten the authors of the recorded
+ * one. It is also so with a second site, where a member stays through any
+ * number of moves without a report.
+ */
 bool members_note(struct record *record, const char *self,
                   const struct position *position);
 

@@ -48,7 +48,10 @@ bool node_list_is_list(const char *text)
     return true;
 }
 
-/* A bare number would be milliseconds to PostgreSQL's users, and seconds to MySQL's. */
+/*
+ * The unit is required, because PostgreSQL's users would read a bare number as
+ * milliseconds, and MySQL's as seconds.
+ */
 unsigned node_list_delay_s(const char *list, const char *node)
 {
     static const struct {

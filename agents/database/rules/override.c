@@ -12,7 +12,10 @@ static bool may_serve(const struct record *record)
            !record_is_final(record, record_get(record, record->primary));
 }
 
-/* It can continue from its position. Data without a position prove nothing. */
+/*
+ * Whether the node can follow from its position, without a copy. Data without a
+ * position prove nothing.
+ */
 static bool is_older(const struct record_node *node,
                      const struct position *base)
 {
@@ -34,10 +37,16 @@ enum override_result override_adopt(struct record *record, const char *node,
             ? own->copies > 0 && !own->empty
             : strcmp(own->position.parts[0].author, RECORD_RESTORING) == 0)
         return OVERRIDE_NO_DATA;
-    /* A standby site that has never followed may be an earlier one that has lost its record. */
+    /*
+     * A standby site that has never followed may really be an earlier site that
+     * has lost its record. So it must ask the other site before it opens.
+     */
     if (record->site.epoch == 0 && site_is_standby(record))
         record->site = (struct record_site){.role = SITE_UNSURE};
-    /* A term whose primary is final without a write, so that only its data count. */
+    /*
+     * Begin a term whose primary has already reported, and has taken no write.
+     * The next promotion then needs exactly that node's data.
+     */
     record->term++;
     snprintf(record->primary, sizeof record->primary, "%s", node);
     record->base = own->position;
@@ -47,8 +56,13 @@ enum override_result override_adopt(struct record *record, const char *node,
     record->ending = true;
     for (size_t i = 0; i < record->count; i++) {
         struct record_node *each = &record->nodes[i];
-        /* An empty node may have put a copy in place since its report. Its position would not show unlogged
-         * writes. Beside an empty database, any data are foreign. */
+        /*
+         * A node that reported itself empty may have put a copy in place since.
+         * Treat it as having data if that copy could do harm: its position
+         * would not show unlogged writes. But if the adopted database is empty,
+         * leave the node alone, because any data that it reports will be
+         * foreign.
+         */
         const bool has_data =
             !each->empty || ((old.unlogged || each->diverged) &&
                              each->copies > 0 && !own->empty);
@@ -67,7 +81,12 @@ enum override_result override_adopt(struct record *record, const char *node,
     return OVERRIDE_DONE;
 }
 
-/* A relay replays like any standby. Without a whole set, replay stops at a foreign write. */
+/*
+ * Whether another node that replays this node's log might get other rows. A
+ * relay replays like any standby, so it is judged as one. A foreign node whose
+ * position is no whole set is safe, because its replay stopped at the foreign
+ * write.
+ */
 static bool is_irreproducible(const struct record *record,
                               const struct record_node *node)
 {
@@ -125,7 +144,11 @@ enum override_result override_reinit(struct record *record, const char *node)
 
     if (own == NULL)
         return OVERRIDE_UNREPORTED;
-    /* A relay takes no writes. But during its copy, no other node of its site receives any. */
+    /*
+     * A relay takes no writes, so it may be replaced while it is promoted. But
+     * not while standbys follow it, because they would receive nothing during
+     * its copy.
+     */
     if (may_serve(record) && strcmp(record->primary, node) == 0 &&
         (record->site.role != SITE_STANDBY || has_standby(record)))
         return OVERRIDE_SERVING;

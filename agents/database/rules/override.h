@@ -27,9 +27,13 @@ enum override_result {
 enum override_result override_adopt(struct record *record, const char *node,
                                     bool stopped);
 
-/* After override_adopt, for servers that replicate rows. A diverged standby may have skipped writes, or have gone
- * on replaying after one of its own, which older nodes would apply last. They would get its position with other
- * rows, so they are replaced, and the record is `unlogged`. */
+/*
+ * Called after override_adopt, for servers that replicate rows. If the adopted
+ * node was a diverged standby, it may have skipped writes. Or it may have gone
+ * on replaying after a write of its own, which the other nodes would apply
+ * last. Following its log, they would reach its position with other rows. So
+ * their data are replaced, and the record becomes `unlogged`.
+ */
 void override_distrust_log(struct record *record, const struct record *old);
 
 /* The data of `node` are replaced by a copy, whatever they are. */

@@ -133,7 +133,10 @@ bool position_has_imports(const struct position *position,
     return import == NULL || has_part(position, import);
 }
 
-/* Nothing but its digest tells which writes it has. */
+/*
+ * Whether only the digest tells which writes the set has, so that its authors
+ * cannot be compared.
+ */
 static bool is_opaque(const struct position *position)
 {
     const struct position_part *summary = summary_of(position);
@@ -142,7 +145,11 @@ static bool is_opaque(const struct position *position)
            is_kind(&position->parts[0], POSITION_SUBSET);
 }
 
-/* A position may have forgotten an author, but only one that precedes a write that it has. */
+/*
+ * Whether `position` has each author's writes of `other`. A full position may
+ * have forgotten an author, which is accepted only if it has the newest write
+ * of `other`.
+ */
 static bool has_authors(const struct position *position,
                         const struct position *other)
 {

@@ -44,7 +44,10 @@
 
 enum {
     POSITION_AUTHORS = 16,
-    /* A whole set with so many parts may have more authors. The rest is room for position_add. */
+    /*
+     * A whole set with this many parts may have forgotten authors. The other
+     * two places are room for position_add.
+     */
     POSITION_FULL = POSITION_AUTHORS - 2,
     POSITION_AUTHOR_BYTES = 48,
     POSITION_TEXT_BYTES = POSITION_AUTHORS * (POSITION_AUTHOR_BYTES + 21)
@@ -98,15 +101,21 @@ const struct position_part *position_import(const struct position *position);
 /* Whether the newest import has begun, and not ended. */
 bool position_is_importing(const struct position *position);
 
-/* The part of position_has that replication cannot make true. */
+/*
+ * Whether `position` has the newest import of `other`. Of all that position_has
+ * requires, this is what replication cannot bring.
+ */
 bool position_has_imports(const struct position *position,
                           const struct position *other);
 
 enum position_relation position_compare(const struct position *position,
                                         const struct position *other);
 
-/* Whether they are the same, or a newer write explains why one has more. Of other sets, the larger
- * one may be a standby's that somebody has written to. */
+/*
+ * Whether they are the same, or one is ahead because it has a newer write. If a
+ * whole set is larger for any other reason, it may be that of a standby to
+ * which somebody has written.
+ */
 bool position_is_one_history(const struct position *a,
                              const struct position *b);
 

@@ -34,7 +34,10 @@ enum precondition_effect {
     PRECONDITION_WARNS,    /* it is reported, and the state stays ok */
     PRECONDITION_DEGRADES, /* the state is degraded */
     PRECONDITION_UNREADY,  /* a standby is promoted only if no ready one runs */
-    /* The last two exclude each other. A primary does not serve, and moves to a ready standby. */
+    /*
+     * A primary with this defect does not serve, and moves to a ready standby.
+     * It is the one effect that PRECONDITION_UNSAFE does not include.
+     */
     PRECONDITION_UNSERVING,
     /* Acknowledged writes would be lost, so the tool refuses to move such a primary. Only the
      * record or the driver can forbid a promotion. */

@@ -34,12 +34,19 @@ static bool may_have_caught_up(const struct record *record,
                                const struct record_node *node,
                                const struct position *position)
 {
-    /* A node goes on replicating while its site gets a new relay, and then takes over. */
+    /*
+     * With a second site, a node can pass two terms without a report: it goes
+     * on replicating while its site gets a new relay, and again when the site
+     * takes over.
+     */
     uint64_t unseen_terms = record->site.role != SITE_NONE ? 2 : 0;
 
     if (node->final)
         return false;
-    /* It has joined behind the base. */
+    /*
+     * The node joined while it was behind the term's base, and has reached the
+     * base since.
+     */
     if (node->term + unseen_terms >= record->term &&
         !position_has(record_had(node), &record->base) &&
         position_has(position, &record->base))
@@ -47,7 +54,10 @@ static bool may_have_caught_up(const struct record *record,
     return site_is_standby(record) && !position_has(&record->base, position);
 }
 
-/* Between two monitors, a position may forget the authors of the last one. */
+/*
+ * A position that lacks the reported one is no loss if it is merely full:
+ * between two monitors, new authors may have pushed the reported ones out.
+ */
 bool provenance_has_lost(const struct record *record,
                          const struct record_node *node,
                          const struct position *position)
@@ -85,7 +95,10 @@ enum provenance provenance_of(const struct record *record,
 
     if (record->term > 0 && data->copied && has_own_import(record, node, data))
         return PROVENANCE_FOREIGN;
-    /* The first promotion compares all nodes. A copy was decided on before it began. */
+    /*
+     * Before the first term, the first promotion compares all nodes itself. And
+     * a copy is not foreign, because the agents chose its source.
+     */
     if (record->term == 0 || data->empty || data->copied)
         return data->stray && data->copied &&
                        !position_has(&record->base, &data->position)

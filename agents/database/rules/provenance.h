@@ -29,9 +29,12 @@ struct provenance_data {
 enum provenance {
     PROVENANCE_HISTORY = 0, /* written by primaries; may have diverged */
     PROVENANCE_STRAY,       /* the same, and then writes on the standby */
-    PROVENANCE_FOREIGN,     /* nothing proves either */
-    /* Foreign, in the place of the primary's or while the database was down: perhaps a
-     * restore that is meant to count. */
+    PROVENANCE_FOREIGN,     /* not provably this database's */
+    /*
+     * The data are foreign, and have appeared on the primary, or while the
+     * database was down. They may be a restore that the administrator means to
+     * keep.
+     */
     PROVENANCE_CONTESTING
 };
 

@@ -268,7 +268,10 @@ static bool parse_line(struct record *record, char *line)
            position_parse(line, &record->confirm);
 }
 
-/* The appendix may be older than the node's own line (compat.h). */
+/*
+ * The appendix may have been restored from an older copy (compat.h). If the
+ * node has reported or become a member since, its delay has ended.
+ */
 static bool parse_delay(struct record *record, char *text)
 {
     struct record_node *node = record_find(record, strsep(&text, " "));

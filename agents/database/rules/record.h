@@ -96,14 +96,17 @@ enum {
 /* The author of the position of a node whose restore is unfinished. */
 #define RECORD_RESTORING "restore"
 
-/* Tickets that ask no donor: of any copy, and of the other site's that replaces `unlogged` data. */
+/*
+ * Tickets that name no donor. The first marks any copy that has begun. The
+ * second marks a copy from the other site that replaces `unlogged` data.
+ */
 #define RECORD_TICKET_BEGUN "begun"
 #define RECORD_TICKET_REBASE "rebase"
 
 struct record_node {
     char name[RECORD_NAME_BYTES];
     uint64_t term;     /* in which it last reported or joined */
-    uint64_t unbroken; /* as above */
+    uint64_t unbroken; /* see the line `unbroken` above */
     bool member, next, final, truncated, unconfirmed, empty, diverged;
     bool foreign, unverified, unsaved, contests;
     struct position position;
@@ -155,7 +158,10 @@ struct record {
     bool changing;
     unsigned next_acks;
     struct position confirm;
-    /* Each counts only for its term: record_is_leased, record_successor, record_noted. */
+    /*
+     * Each of these counts only in the term that it names, so read them with
+     * record_is_leased, record_successor and record_noted.
+     */
     uint64_t leased, ahead_term, noted_term;
     char ahead[RECORD_NAME_BYTES];
     struct position noted;
@@ -197,8 +203,12 @@ bool record_awaits_lease(const struct record *record);
 /* The node that has taken over ahead of Pacemaker, or is about to; else "". */
 const char *record_successor(const struct record *record);
 
-/* A standby that has missed a move may have got this term's writes through the old primary, or writes that
- * somebody has made there by hand. It counts as diverged, but takes no copy until a primary has compared. */
+/*
+ * Whether the node has missed a promotion, and has writes beyond the term's
+ * base. These may be this term's writes, which reached it through the old
+ * primary, or writes that somebody made there by hand. The node counts as
+ * diverged, but takes no copy until a primary has compared its position.
+ */
 bool record_is_in_doubt(const struct record *record,
                         const struct record_node *node);
 

@@ -11,7 +11,7 @@ struct client {
     unsigned round; /* in which the next two were noted */
     enum session_state state;
     uint64_t transaction;
-    uint64_t awaited; /* the demotion waits for this one */
+    uint64_t awaited; /* the transaction that the demotion waits for */
     bool finished;    /* that has ended, and no later one counts */
 };
 
@@ -21,9 +21,12 @@ struct sessions {
     uint64_t
         admit_ms; /* the demotion waits for transactions that begin by then */
     uint64_t busy_ms; /* when such a transaction was last seen */
-    bool remains;     /* in this round, a client that may yet be reset */
-    bool
-        fades; /* and one that pauses, but has not been quiet for long enough */
+    bool remains;     /* This round has seen a client that may yet be reset. */
+    /*
+     * This round has seen an idle client that has not been quiet for long
+     * enough.
+     */
+    bool fades;
     struct client clients[UINT16_MAX + 1];
 };
 
@@ -103,7 +106,10 @@ bool sessions_judge(struct sessions *sessions, uint16_t port, uint64_t quiet_ms,
 bool sessions_end_round(struct sessions *sessions, uint64_t now_ms)
 {
     const bool remains = sessions->remains;
-    /* For a client that has finished to be seen idle. */
+    /*
+     * Go on for long enough that a client whose transaction has ended is seen
+     * idle, and is reset.
+     */
     const uint64_t linger_ms =
         TICK_MS + (sessions->fades ? SESSIONS_QUIET_MS : SESSIONS_PAUSE_MS);
 

@@ -24,13 +24,20 @@
 #include <stdint.h>
 
 enum {
-    /* The demotion waits for a transaction until that is this old. All new connections wait meanwhile. */
+    /*
+     * The demotion waits only for transactions that are younger than this,
+     * because all new connections wait meanwhile.
+     */
     SESSIONS_SHORT_MS = 500,
     /* A client that has logged in, or whose pool has tested the connection, sends its request within this time. */
     SESSIONS_QUIET_MS = 30,
     /* For this long after the beginning and after the last login, clients may begin new transactions. */
     SESSIONS_GRACE_MS = 40,
-    /* Afterwards, even this pause is a better moment to end a connection than the middle of its next transaction. */
+    /*
+     * After the grace time, a pause of this length is enough for a reset.
+     * Otherwise the connection would end in the middle of the client's next
+     * transaction.
+     */
     SESSIONS_PAUSE_MS = 5
 };
 
@@ -49,10 +56,17 @@ struct sessions;
 
 struct sessions *sessions_begin(uint64_t now_ms);
 
-/* One that is still logging in is left out. */
+/*
+ * Notes one session for this round. The caller leaves out a session that is
+ * still logging in.
+ */
 void sessions_note(struct sessions *sessions, const struct session *session);
 
-/* After those: this client has not taken all of a result. The server calls it idle as soon as the kernel has that. */
+/*
+ * Called after sessions_note, for a client that has not yet taken all of a
+ * result. The server calls the session idle as soon as the kernel has the
+ * result, but a reset would discard the rest of it.
+ */
 void sessions_note_sending(struct sessions *sessions, uint16_t port,
                            uint64_t quiet_ms);
 

@@ -5,7 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* For the terms that the other site may have begun since its last report. */
+/*
+ * A promotion without an offer skips this many term names, because the other
+ * site may have begun terms since its last report.
+ */
 enum { UNHEARD_TERMS = 16 };
 
 bool site_is_standby(const struct record *record)
@@ -85,7 +88,10 @@ void site_explain(const struct record *record, const char *resource,
 
 /* --- reports --- */
 
-/* One monitor may be missed, and the next may wait for the other site. */
+/*
+ * A report must outlast one missed monitor, and a next one that waits for its
+ * call to the other site.
+ */
 uint64_t site_report_lasts_ms(uint64_t monitor_ms)
 {
     enum { USUAL_MONITOR_MS = 5000, CALL_MS = 10000 };
@@ -204,7 +210,10 @@ static void drop_acks(struct record *record)
         record->nodes[i].next = false;
 }
 
-/* Only an open primary has a lease. And no commit waits at a standby site. */
+/*
+ * Also drops what the new role cannot have: only an active site's primary holds
+ * a lease, and no commit waits for a standby at a standby site.
+ */
 static void set_role(struct record *record, enum site_role role)
 {
     record->site.role = role;
@@ -217,7 +226,11 @@ static void set_role(struct record *record, enum site_role role)
     drop_acks(record);
 }
 
-/* The term in between has no writes, and makes every node report. */
+/*
+ * Ends a trial with a term that has no writes, and whose base is where the
+ * trial began. Every node has to report in that term, which finds those with
+ * writes of the trial.
+ */
 static void discard(struct record *record)
 {
     record->site.discarded = record->term++;
@@ -280,7 +293,10 @@ enum site_answer site_order(struct record *record, enum site_order order,
     return SITE_DONE;
 }
 
-/* It has a term, so that any data that a node brings along are foreign. */
+/*
+ * The record begins with a term, so that any data that a node brings along are
+ * foreign, and are neither promoted nor replaced unasked.
+ */
 void site_found(struct record *record, uint64_t now_ms)
 {
     *record = (struct record){.term = 1,
@@ -293,14 +309,18 @@ static bool is_in_charge(enum site_role role)
     return role == SITE_ACTIVE || role == SITE_CLOSING || role == SITE_UNSURE;
 }
 
-/* Both are in the same epoch. */
+/* Acts on the report of a site that is in the same epoch as this one. */
 static void hear_of_move(struct record *record, const struct site_report *other,
                          bool fresh)
 {
     struct record_site *site = &record->site;
     bool offers = site->role == SITE_OFFERED || site->role == SITE_RECALLING;
 
-    /* Its record is from an older backup. */
+    /*
+     * The other site knows of a later move, or is active after the same one. So
+     * this site's record was restored from an older backup, and its primary
+     * must not serve.
+     */
     if ((is_in_charge(site->role) && other->move > site->move) ||
         (site->role == SITE_UNSURE && other->move == site->move &&
          (other->role == SITE_ACTIVE || other->role == SITE_CLOSING)))
@@ -322,8 +342,12 @@ static void hear_of_move(struct record *record, const struct site_report *other,
     }
 }
 
-/* Of a record that has had no partner, and is no standby site's. A standby site that has followed before
- * does not pair with it: it may be of an empty database, which would replace the only data that are left. */
+/*
+ * Pairs a site that has had no partner, and is not a standby site, with the
+ * site that reports. It does not pair with a standby site that has followed
+ * before: this site's database may be empty, and would then replace the only
+ * data that are left.
+ */
 static void meet(struct record *record, const struct site_report *other,
                  bool fresh)
 {
@@ -339,7 +363,7 @@ static void meet(struct record *record, const struct site_report *other,
         set_role(record, SITE_ACTIVE);
 }
 
-/* It gives up every offer. */
+/* A site in a trial gives up every offer, by storing the offer's number. */
 static void hear_in_trial(struct record_site *site,
                           const struct site_report *other)
 {
@@ -377,12 +401,20 @@ static void hear(struct record *record, const struct site_report *other,
     }
     if (other->epoch == site->epoch)
         hear_of_move(record, other, fresh);
-    /* If both have the same claim, one record is from a backup, and the administrator decides. */
+    /*
+     * An unsure site opens once a fresh report has not deposed it. But if both
+     * sites are unsure at the same epoch and move, one record is from a backup,
+     * and the administrator decides.
+     */
     if (site->role == SITE_UNSURE && fresh &&
         !(other->role == SITE_UNSURE && other->epoch == site->epoch &&
           other->move == site->move))
         set_role(record, SITE_ACTIVE);
-    /* Its names stay above those from before the pairing, and those of a site that it replaces. */
+    /*
+     * A standby site keeps the names of its terms above the other site's.
+     * Otherwise it could reuse a name from before the pairing, or one of a
+     * standby site that it has replaced.
+     */
     if (site_is_standby(record) &&
         other->name / 2 > record->term + site->skipped)
         site->skipped = other->name / 2 - record->term;
@@ -422,7 +454,10 @@ void site_decline(struct record *record)
 
 /* --- the terms of a standby site --- */
 
-/* The last relay may have been rewound, so its own branch counts. */
+/*
+ * The last relay may have been rewound, so a node that is ahead of it may be on
+ * a discarded branch. The relay's own branch counts.
+ */
 bool site_has_more(const struct record *record, const struct record_node *node,
                    const struct record_node *own)
 {

@@ -67,7 +67,10 @@ struct site_report {
     uint64_t pair, side, epoch, move;
     uint64_t term, name;          /* the record's, and its site_term_name */
     char node[RECORD_NAME_BYTES]; /* the promoted one */
-    /* One that the primary has had in this term. Of an offer: it has every acknowledged write. */
+    /*
+     * A position that the primary has had in this term. In an offer, it has
+     * every acknowledged write.
+     */
     struct position position;
     /* Of a primary: a position that the other site has reported, and that is not of its history.
      * Of a relay: that of a node which is ahead of it, so that the primary judges that too. */

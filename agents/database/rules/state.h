@@ -62,8 +62,11 @@ bool state_allows(const struct record *old, const struct record *next,
                   enum state_event event, const char *self,
                   char why[STATE_WHY_BYTES]);
 
-/* Aborts unless state_allows; called before `next` is written. An `old` that is not legal
- * is input, as from an older agent, and passes. */
+/*
+ * Aborts unless state_allows. It is called before `next` is written. If `old`
+ * is not legal itself, the check passes: an older agent may have written it,
+ * and that is no bug of this one.
+ */
 void state_assert(const struct record *old, const struct record *next,
                   enum state_event event, const char *self);
 
