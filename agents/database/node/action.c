@@ -79,7 +79,10 @@ static bool is_online(void *context, const char *name)
     return action->online[0] == '\0' || strstr(action->online, number) != NULL;
 }
 
-/* A link to the clients is not needed for replication. */
+/*
+ * A node that has only lost its link to the clients does not count as stalled,
+ * because it can still replicate.
+ */
 static bool stalls(void *context, const char *name)
 {
     struct action *action = context;
@@ -89,7 +92,11 @@ static bool stalls(void *context, const char *name)
     return *note != '\0' && strncmp(note, "link ", strlen("link ")) != 0;
 }
 
-/* A stall that this node shares is not the standby's fault. */
+/*
+ * Whether a standby's voter is silent, or the standby stalls. A stall counts
+ * only if this node is well and has been for a while: otherwise both may share
+ * it, and the standby is not to blame.
+ */
 static bool falters(void *context, const char *name)
 {
     struct action *action = context;
@@ -206,8 +213,12 @@ static void find_self(struct action *action)
 
 /* --- begin and end --- */
 
-/* Pacemaker starts no replica while an action runs. These succeed without the group, and so does
- * a promotion that only confirms the role. */
+/*
+ * Whether the action must not wait for the replica group. Pacemaker starts no
+ * replica while an action runs, so the wait might never end. These actions
+ * succeed without the group, and so does a promotion that only confirms the
+ * role.
+ */
 static bool does_without_group(const struct ocf *ocf)
 {
     const char *name = ocf_action_name(ocf);
@@ -268,7 +279,10 @@ void action_begin_apart(struct action *action, struct ocf *ocf)
     database->routes = &action->routes;
     if (does_without_group(ocf))
         record_store_be_prompt();
-    /* A group that does not answer leaves time for the server. */
+    /*
+     * The group gets only a part of the action's time, so that some is left for
+     * the server if the group does not answer.
+     */
     record_store_open(&action->store, ocf_text(ocf, DATABASE_GROUP),
                       ocf_instance(ocf), budget_action_ms(ocf, BUDGET_RECORD));
     action->store.publishes =

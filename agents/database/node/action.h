@@ -40,7 +40,10 @@ struct action {
     bool degraded;          /* the primary lacks redundancy */
     bool replaceable;       /* as in fitness.h */
     struct buf defects;     /* of the last checkup */
-    /* Of ports_publish: a node whose server it has not reached, after a failure in the last monitor. */
+    /*
+     * Set by ports_publish: a node that does not answer, if a port was
+     * unreachable in the last monitor too.
+     */
     const char *unreachable;
     char mute[PROGRAM_WHY_MAX]; /* why agent_port does not work */
     char trouble[DRIVER_TROUBLE_BYTES];
@@ -60,19 +63,25 @@ void action_begin_apart(struct action *action, struct ocf *ocf);
 /* In the run directory: perhaps a line "resigns TERM", and then those of precondition.h. */
 #define ACTION_DEFECTS "defects"
 
-/* From now on the health has these, which the action frees. */
+/* Makes these the defects of the node's health. The action frees them. */
 void action_take_defects(struct action *action, const struct buf *defects);
 
-/* 0: none. */
+/* The ports at which clients reach the server. An unused entry is 0. */
 void action_client_ports(const struct action *action, unsigned ports[2]);
 
-/* Which nodes are online is otherwise asked only once in an action. */
+/*
+ * Makes the next question ask hotwarmd again. Otherwise an action asks only
+ * once which nodes are online.
+ */
 void action_forget_online(struct action *action);
 
 /* Limits how long the driver waits for a server that is loading or catching up. */
 void action_limit_progress(struct action *action, uint64_t ms);
 
-/* The filter keeps the standbys out until then, so they are not to blame for waiting commits. */
+/*
+ * Notes that the packet filter opens in `in_ms`. Until then it keeps the
+ * standbys out, so they are not to blame for commits that have waited.
+ */
 void action_note_reopening(struct action *action, uint64_t in_ms);
 /* The same, for later actions only. */
 void action_save_reopening(const struct ocf *ocf, uint64_t in_ms);

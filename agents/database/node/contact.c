@@ -80,7 +80,10 @@ static void save(void *context, const struct site_report *own)
     list_defects(action->store.defects, renewed.defects);
     load(action, false, &old);
     renewed.lasts_ms = site_report_lasts_ms((uint64_t)ocf_meta("interval", 0));
-    /* Only a monitor knows its interval. */
+    /*
+     * Only a monitor knows its interval, so another action must not shorten the
+     * time for which the report counts.
+     */
     if (renewed.lasts_ms < old.lasts_ms && ocf_meta("interval", 0) == 0)
         renewed.lasts_ms = old.lasts_ms;
     if (old.role != own->role)
@@ -181,7 +184,11 @@ void contact_note_stop(const struct ocf *ocf, bool crashed)
 
 /* --- beside the actions --- */
 
-/* `moves`: the other site does not wait for this process. */
+/*
+ * Whether the site's role asks this node, as the record's primary, to open or
+ * close. `moves`: closing for a move counts too. That takes long, so it is only
+ * for a process whose answer the other site does not wait for.
+ */
 static bool is_due(struct action *action, bool moves)
 {
     struct site_report own;

@@ -22,14 +22,17 @@
 /* action_begin, for any action that may change the server or publish its health. */
 void contact_begin(struct action *action, struct ocf *ocf);
 
-/* After this build has started the node's processes; before a stop. */
+/*
+ * The first is called after this build has started the node's processes, and
+ * the second before a stop.
+ */
 void contact_note_start(struct action *action);
 void contact_note_stop(const struct ocf *ocf, bool crashed);
 
 /* At the end of a monitor. */
 void contact_tend(struct action *action);
 
-/* The internal action that it starts. */
+/* The internal action that contact_tend starts in the background. */
 int contact_run_call(struct ocf *ocf);
 
 /* Leaves `answer` empty after a failure, with a reason. */

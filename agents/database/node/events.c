@@ -150,7 +150,11 @@ static void date_failure(struct note *note)
     uint64_t renewed_ms = last_renewal_ms(note->action);
 
     if (is(heard->cause, NO_CAUSE)) {
-        /* The primary may have lost only this voter, long before its last monitor. */
+        /*
+         * The last renewal that this voter saw dates the failure only if it is
+         * later than the primary's last monitor. The primary may have lost only
+         * this voter, long before it failed.
+         */
         if (!parse_stall(note->action->claimed_stall, heard) &&
             !take_stall(note, heard) && renewed_ms > heard->at_ms) {
             heard->at_ms = renewed_ms;
@@ -171,7 +175,10 @@ static void date_failure(struct note *note)
         heard->left_ms = failover->now_ms;
 }
 
-/* The alert agent's file is on each node, but only the group reaches the node that was lost. */
+/*
+ * Reads the times of the loss and the fencing from this node's file of the
+ * alert agent. Returns when the old primary was fenced, or 0.
+ */
 static uint64_t take_alerts(struct heard *heard)
 {
     uint64_t fenced_ms = 0;
@@ -195,7 +202,10 @@ static uint64_t take_alerts(struct heard *heard)
     return fenced_ms;
 }
 
-/* The clock of the last primary may be ahead. */
+/*
+ * The clock of the last primary may be ahead, so a time before the event's
+ * beginning counts as 0.
+ */
 static void add_time(struct event *event, const char *name, uint64_t at_ms)
 {
     if (at_ms != 0)
@@ -245,13 +255,20 @@ static void asked(struct note *note)
     const struct failover *failover = &note->action->failover;
     struct heard *heard = &note->heard;
     uint64_t term = note->record.term;
-    /* Else there was a primary since, which has left no times. */
+    /*
+     * If none of these holds, another primary has served since `heard` was
+     * written, and has left no times. A failover cannot be dated then.
+     */
     bool follows =
         term == heard->term || heard->asked_ms != 0 ||
         (term == heard->term + 1 && is(note->record.primary, failover->self));
     const struct record_node *last = record_get(&note->record, heard->node);
 
-    /* One that has reported its position may have been demoted while no note could be taken. */
+    /*
+     * A primary that has reported its position, but has noted no cause, may
+     * have been demoted while the group took no notes. Leave that move out,
+     * rather than call it a failure.
+     */
     if (last == NULL || !follows ||
         (is(heard->cause, NO_CAUSE) && !note->action->claims && last->final &&
          last->term >= heard->term))
@@ -273,7 +290,10 @@ static void serves(struct note *note)
     if (!is(note->record.primary, note->action->self))
         return;
     snprintf(now.node, sizeof now.node, "%s", note->record.primary);
-    /* The stall's own key does not outlast the fencing of this node. */
+    /*
+     * Keep the beginning of a stall in HEARD_KEY, because STALL_KEY expires
+     * while this node is being fenced.
+     */
     if (note->heard.term == now.term)
         take_stall(note, &now);
     write_heard(note, &now);
@@ -286,8 +306,11 @@ static void serves(struct note *note)
     append(note, &event, now.at_ms);
 }
 
-/* False: this node is not the last primary, or its end is known. The first cause counts. A server
- * that hangs was last heard by its monitor. */
+/*
+ * Notes why the primary's service ended, unless a cause is noted already.
+ * False: this node is not the last primary, or its end is known. The end of a
+ * server that hangs is dated by its last monitor.
+ */
 static bool set_cause(struct note *note)
 {
     struct heard *heard = &note->heard;
@@ -299,7 +322,10 @@ static bool set_cause(struct note *note)
         !is(heard->node, note->action->self) || heard->demoted_ms != 0 ||
         heard->asked_ms != 0)
         return false;
-    /* A successor is about to write the key. */
+    /*
+     * A successor is about to write HEARD_KEY, and a write from here could
+     * overwrite its times.
+     */
     if ((broken || hung) && *record_successor(&note->record) != '\0')
         return false;
     if (!is(heard->cause, NO_CAUSE))
@@ -327,7 +353,10 @@ static void failed(struct note *note)
         write_heard(note, &note->heard);
 }
 
-/* A standby can take over before the primary's node has run any action. */
+/*
+ * Notes the end of a primary's server whose failover is in the history already.
+ * A standby can take over before the primary's node has run any action.
+ */
 static void append_late_exit(struct note *note)
 {
     const struct record_node *own =

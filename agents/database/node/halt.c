@@ -64,7 +64,10 @@ bool halt_is_unlikely(struct action *action)
                                  ocf_now_ms() + LAST_QUESTION_MS);
 }
 
-/* Killing is safe: what it has not written yet was not acknowledged. */
+/*
+ * Killing the server loses no acknowledged write: whatever it has not written
+ * yet was not acknowledged.
+ */
 bool halt_hung(struct action *action)
 {
     bool full = is_full(action);

@@ -21,13 +21,16 @@ enum { HALT_SILENCE_MS = 25000 };
 void halt_note_question(const struct ocf *ocf);
 void halt_note_answer(const struct ocf *ocf);
 
-/* It answers promptly, so that halt_hung would do nothing. */
+/* Whether the server answers promptly, so that halt_hung would do nothing. */
 bool halt_is_unlikely(struct action *action);
 
 /* True: it hangs, and was killed. */
 bool halt_hung(struct action *action);
 
-/* Before a promoted server is stopped, with the result of its demotion. */
+/*
+ * Before a promoted server is stopped: kills it if its demotion has failed, and
+ * a shutdown would tell waiting clients that their commits are done.
+ */
 void halt_if_writable(const struct action *action,
                       enum failover_result demoted);
 

@@ -39,8 +39,9 @@ enum {
 #define NOT_PAUSED "is not paused"
 
 struct debt {
-    bool owed;       /* the pooler may be paused */
-    char pauses[24]; /* what a resume settles; "": nothing */
+    bool owed; /* the pooler may be paused */
+    /* The count of pauses that a successful resume settles. "": none. */
+    char pauses[24];
 };
 
 /* --- what the group knows --- */
@@ -111,8 +112,11 @@ static void list_poolers(struct action *action, struct poolers *poolers)
     }
 }
 
-/* The process gets the pooler's lock file as its standard output. A resume has the lock from
- * the start, so it cannot follow the next pause. -1: not started. */
+/*
+ * The process gets the pooler's lock file as its standard output. A resume
+ * takes the lock before it starts, so that it cannot arrive after the next
+ * pause and undo it. -1: not started.
+ */
 static pid_t start(const struct ocf *ocf, bool resumes, size_t number,
                    const char *pooler)
 {
@@ -252,7 +256,10 @@ static bool find_careful_move(struct record_store_conn *store,
     return found;
 }
 
-/* Without its constraint, Pacemaker aborts the transition before the demotion. */
+/*
+ * Removing the move's constraint makes Pacemaker abort the transition before
+ * the demotion.
+ */
 static void cancel_move(struct action *action, const char *token,
                         const char *pooler)
 {
@@ -319,7 +326,7 @@ static const char *own_pooler(void)
     return pooler != NULL ? pooler : "";
 }
 
-/* Reading the record connects to the group. */
+/* The record is read only to connect to the group. */
 static void begin(const struct ocf *ocf, struct record_store_conn *store,
                   uint64_t until_ms)
 {
@@ -392,7 +399,10 @@ int pooler_run_resume(struct ocf *ocf)
 
     begin(ocf, &store, ocf_now_ms() + GROUP_MS);
     debt = read_debt(&store, own_pooler());
-    /* After one connection that fails, PgBouncer rejects clients until another succeeds. */
+    /*
+     * Wait for the addresses first. If PgBouncer's first connection to the
+     * server failed, it would reject clients until another one succeeds.
+     */
     while (followers_count_absent(ocf, NULL) > 0 && ocf_now_ms() < until_ms)
         poll(NULL, 0, POLL_MS);
     resumed = run_command(ocf, DATABASE_RESUME, "resume", NOT_PAUSED,

@@ -23,8 +23,12 @@
 #define POOLER_CAREFUL "careful"
 #define POOLER_CANCELLED "%s.cancelled"
 
-/* In the notification before a demotion, which itself cannot be refused. For such a move, the primary pauses
- * the poolers now. If one takes too long, it removes the move's constraint, and resumes them. */
+/*
+ * Called in the notification before a demotion, because the demotion itself
+ * cannot be refused. In a move that must end no transaction, the primary pauses
+ * the poolers now. If one takes too long, the primary cancels the move by
+ * removing its constraint, and resumes them.
+ */
 void pooler_prepare(struct ocf *ocf);
 
 /* Before a planned move. Does nothing unless this server is still the record's primary. Waits
@@ -39,10 +43,16 @@ void pooler_resume(struct action *action);
 int pooler_run_pause(struct ocf *ocf);
 int pooler_run_resume(struct ocf *ocf);
 
-/* Then nothing is paused. */
+/*
+ * Whether a pause command is set without a resume command. No pooler is paused
+ * then.
+ */
 bool pooler_lacks_resume(const struct ocf *ocf);
 
-/* For ocf_agent.clash. Only validate-all refuses that. */
+/*
+ * For ocf_agent.clash. Only validate-all refuses a pause command without a
+ * resume command.
+ */
 const char *pooler_clash(const struct ocf *ocf, size_t *param);
 
 #endif

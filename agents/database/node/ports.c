@@ -84,8 +84,11 @@ static size_t list_links(const struct action *action, const char *node,
     return count;
 }
 
-/* Usually such a node has been fenced, and clients wait. So only a member of Corosync gets the
- * whole time to answer. */
+/*
+ * Tries the port of a node that is offline. Usually it has been fenced, and
+ * clients are waiting. So it gets the whole time to answer only if it is still
+ * a member of Corosync.
+ */
 static enum failover_port try_offline(struct action *action, unsigned id,
                                       struct knock *knocks, size_t count)
 {
@@ -243,8 +246,11 @@ static bool parse_firewall(const char *text, struct firewall *firewall)
                   &firewall->open, &firewall->closed) == 4;
 }
 
-/* A ban of a named set does not count: fail2ban adds one only where clients have failed. False: the
- * ruleset takes too long. */
+/*
+ * A rule that bans a named set of addresses does not count: fail2ban adds one
+ * only on a node where clients have failed to log in, so the nodes would
+ * differ. False: listing the ruleset takes too long.
+ */
 static bool read_firewall(unsigned port, struct firewall *firewall)
 {
     static const char script[] =
@@ -271,8 +277,11 @@ static bool read_firewall(unsigned port, struct firewall *firewall)
            parse_firewall(launch.line, firewall);
 }
 
-/* No node can try a client's way, and rules may name the node's own addresses. So only their
- * verdicts are compared, and a standby may be more open than its primary. */
+/*
+ * No node can connect the way a client does, and the rules may name the node's
+ * own addresses. So the nodes compare only how many rules accept and refuse the
+ * port. A standby may be more open than its primary.
+ */
 static void check_firewall(struct inspection *inspection, unsigned port)
 {
     const enum precondition row = PRECONDITION_FIREWALL;

@@ -41,7 +41,9 @@ static const char *parse_position(const char *text, struct position *position)
     return text + len;
 }
 
-/* Without a line, it has no position. */
+/*
+ * The member as REACHED_KEY has it. Without a line there, it has no position.
+ */
 static struct retention_member recall(struct survey *survey, const char *name)
 {
     const struct retention_member unknown = {.name = name,
@@ -63,7 +65,11 @@ static struct retention_member recall(struct survey *survey, const char *name)
     return unknown;
 }
 
-/* A report may be older than the last one, as while a server replays its own log again. */
+/*
+ * A member that does not follow may report less than it did before, as while
+ * its server replays its own log again. Its known position does not go back
+ * then.
+ */
 static void advance(struct retention_member *member,
                     const struct position *reported)
 {
@@ -88,7 +94,11 @@ static enum retention_presence find_presence(const struct survey *survey,
     const enum health_state state = survey->health[index].state;
     const char *name = survey->record.nodes[index].name;
 
-    /* Until it is replaced, no node has more. Its successor has other things to do meanwhile. */
+    /*
+     * No log needs to be kept for the record's primary: until it is replaced,
+     * no node has more. So it counts as following, and its successor does no
+     * work for it during the takeover.
+     */
     if (strcmp(name, survey->record.primary) == 0)
         return RETENTION_FOLLOWS;
     if (!failover->is_online(failover->online_context, name))
@@ -189,7 +199,10 @@ static void report_departure(struct survey *survey, const char *name)
             name);
 }
 
-/* As at the end of maintenance mode. */
+/*
+ * Whether the node's server runs, but reports no health, as at the end of
+ * maintenance mode. Its known position may be old.
+ */
 static bool is_unmonitored(const struct survey *survey, const char *name)
 {
     const struct failover *failover = &survey->action->failover;
@@ -217,7 +230,11 @@ static void report_member(const struct survey *survey,
         member->kept == RETENTION_UNKNOWN || (node != NULL && node->copies > 0))
         return;
     if (member->kept == RETENTION_GONE && !member->given_up) {
-        /* A standby may have received more than it has applied. */
+        /*
+         * The known position is the applied one, and may be old. A standby that
+         * is connected, or runs without monitors, may have received more, and
+         * so may not need the removed log.
+         */
         if (is_connected(survey, member->name) ||
             is_unmonitored(survey, member->name))
             return;

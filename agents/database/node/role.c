@@ -24,7 +24,10 @@ enum { WITHDRAW_MS = 2000 };
 
 /* --- for clients --- */
 
-/* `word` NULL: as before. For agent_port, a relay is a standby. */
+/*
+ * A NULL `word` keeps the last announcement. agent_port announces a relay as a
+ * standby.
+ */
 static void announce(const struct ocf *ocf, const char *word,
                      char why[PROGRAM_WHY_MAX])
 {
@@ -83,7 +86,10 @@ void database_opened(const struct database *database)
 
 /* --- for the cluster --- */
 
-/* A marker that a killed pulse has left does not count. */
+/*
+ * The marker `withheld` counts only while the pulse has a fault, because a
+ * pulse that was killed leaves it behind.
+ */
 static void set_score(const struct ocf *ocf, enum program_score score)
 {
     bool withheld = smallfile_exists(run_dir_of(ocf), "withheld") &&
@@ -108,7 +114,7 @@ void role_withhold(const struct ocf *ocf, bool withholds)
     if ((withholds ? runfile_write(path, "", 0) : unlink(path)) != 0)
         return;
     runfile_head(text, sizeof text, "%s", run_dir_path(ocf, "score", path));
-    /* Else an action is about to set it. */
+    /* If no score is stored yet, an action is about to set one. */
     if (text[0] >= '0' && text[0] <= '0' + PROGRAM_PREFERRED)
         set_score(ocf, (enum program_score)(text[0] - '0'));
 }
@@ -126,7 +132,10 @@ static void add_trouble(struct action *action, enum failover_result result)
                                             : "the server is busy");
 }
 
-/* Ports are not tried in the steps of a failover. */
+/*
+ * Only recurring monitors try the other nodes' ports, so that this never delays
+ * a failover.
+ */
 static bool is_recurring(void)
 {
     return ocf_meta("interval", 0) > 0;
@@ -150,7 +159,11 @@ static bool is_preferred(struct action *action)
                : local && strcmp(record.primary, action->self) == 0;
 }
 
-/* Without the record, a successor keeps its score. Pacemaker might otherwise promote another node. */
+/*
+ * Whether this node serves ahead of Pacemaker, and so gets the preferred score.
+ * If the record cannot be read, a successor keeps that score. Pacemaker might
+ * otherwise promote another node.
+ */
 static bool serves_ahead(const struct action *action)
 {
     const struct failover *failover = &action->failover;
@@ -197,7 +210,10 @@ enum failover_result role_publish_health(struct action *action,
         result != FAILOVER_BUSY)
         return result;
     add_trouble(action, result);
-    /* The server may have taken the time that was meant for the group. */
+    /*
+     * Renew the group's deadline: the server may have used up the time that was
+     * meant for it.
+     */
     action->store.deadline_ms = budget_action_ms(action->ocf, BUDGET_PUBLISH);
     if (!primary && result != FAILOVER_DONE && is_recurring())
         ports_explain(action);
@@ -224,7 +240,10 @@ void role_publish_unknown(const struct action *action)
     offer_score(action->ocf, barred ? PROGRAM_NEVER : PROGRAM_READY);
 }
 
-/* A primary that is busy, or lacks the group, stays one. */
+/*
+ * A primary that is busy, or cannot reach the group, is still the primary, so
+ * role_command is told of no change.
+ */
 static void tell_command(const struct action *action)
 {
     const struct failover *failover = &action->failover;

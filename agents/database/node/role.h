@@ -15,13 +15,15 @@
 enum role_event {
     ROLE_RELOADED, /* the parameters: an agent_port that was removed closes */
     ROLE_CLOSING,  /* balancers send no more clients */
-    ROLE_SITE_CLOSING, /* nor does role_command, although the node keeps its role */
-    ROLE_STOPPED,      /* the server has ended */
-    ROLE_LOST,         /* the followers leave, and this waits for them */
+    /* The same, and role_command is told, although the node keeps its role. */
+    ROLE_SITE_CLOSING,
+    ROLE_STOPPED, /* the server has ended */
+    ROLE_LOST,    /* the followers leave, and this waits for them */
     ROLE_RESERVED, /* the node has the role, but its followers wait for ROLE_WRITABLE */
     ROLE_TAKEN, /* the followers come */
     ROLE_WRITABLE,
-    ROLE_CONFIRMED /* both of these, and balancers send clients */
+    /* Both ROLE_TAKEN and ROLE_WRITABLE, and balancers send clients. */
+    ROLE_CONFIRMED
 };
 
 /* False, with a reason: a follower has not left. */
@@ -30,7 +32,7 @@ bool role_tell(const struct ocf *ocf, enum role_event event);
 /* Tells balancers that another node's lease has ended. */
 void role_tell_vacancy(const struct ocf *ocf, const char *primary);
 
-/* As it was last told. */
+/* Whether the followers were last told that this node has the role. */
 bool role_is_held(const struct ocf *ocf);
 
 /* At the end of an action or step. `promoted` is Pacemaker's view. Returns `result`. Afterwards
@@ -38,7 +40,7 @@ bool role_is_held(const struct ocf *ocf);
 enum failover_result role_publish(struct action *action,
                                   enum failover_result result, bool promoted);
 
-/* The part of that which follows a demotion: the health and the score. */
+/* The part of role_publish that a demotion needs: the health and the score. */
 enum failover_result role_publish_health(struct action *action,
                                          enum failover_result result,
                                          bool primary);

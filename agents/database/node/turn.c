@@ -41,7 +41,11 @@ static bool is_required(const struct ocf *ocf)
            smallfile_exists(run_dir_of(ocf), REQUIRED);
 }
 
-/* A monitor comes here late. And a stop needs the rest of its budget to close the server. */
+/*
+ * The time for ending the holder counts from now, because a monitor comes here
+ * late in its budget. And it is short, because a stop needs the rest of its
+ * budget to close the server.
+ */
 bool turn_await(const struct ocf *ocf, enum turn_rank rank)
 {
     uint64_t quick_ms = budget_action_ms(ocf, BUDGET_QUICK);
@@ -78,7 +82,7 @@ static void give_turn(int signal)
     _exit(OCF_SUCCESS);
 }
 
-/* By default, this signal is ignored. */
+/* The default action of both signals is to ignore them. */
 void turn_yield(bool yields)
 {
     signal(PROGRAM_INTERRUPT, yields ? give_turn : SIG_DFL);

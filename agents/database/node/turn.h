@@ -31,15 +31,24 @@ bool turn_await(const struct ocf *ocf, enum turn_rank rank);
 /* The same as TURN_ROUTINE, but false as soon as this node's server or disk stalls. */
 bool turn_await_unless_stalled(const struct ocf *ocf);
 
-/* A standby's monitor or step yields, since it may wait for a silent primary. It then ends with
- * success. */
+/*
+ * Whether a step that clients wait for may end this process, which then exits
+ * with success. A standby's monitor or step allows that, because it may be
+ * waiting for a silent primary.
+ */
 void turn_yield(bool yields);
 
-/* The same for a relay's, which then reports that it runs promoted. */
+/*
+ * The same for a relay's monitor or step, which then reports that it runs
+ * promoted.
+ */
 void turn_yield_promoted(void);
 
-/* After the first, the second ends a monitor in either role, also while that waits for the turn.
- * Pacemaker's notifications for this node queue behind it. turn_yield(false) revokes that too. */
+/*
+ * After turn_yield_monitor, turn_interrupt_monitor ends the monitor in either
+ * role, also while it waits for the turn. That frees Pacemaker's notifications
+ * for this node, which queue behind it. turn_yield(false) revokes this too.
+ */
 void turn_yield_monitor(const struct ocf *ocf, bool promoted);
 void turn_interrupt_monitor(const struct ocf *ocf);
 
