@@ -36,7 +36,11 @@ static void check_parameters(struct inspection *inspection,
         inspection_fail(inspection, row, PRECONDITION_CHANGE "%s", changed);
 }
 
-/* Of pgctl, only the directory counts. mysqld_safe is never run. */
+/*
+ * Reports a path in the parameters of the next start that does not exist. For
+ * pgctl, the agent runs the `postgres` in the same directory. A name that ends
+ * in _safe is skipped, because mysqld_safe is never run.
+ */
 static void check_pending_paths(struct inspection *inspection)
 {
     static const char *const names[] = {"config", "bin", "binary", "pgctl",
@@ -155,7 +159,10 @@ static void inspect(const struct action *action, struct inspection *inspection)
 
 /* --- traits --- */
 
-/* Leaves `theirs` empty unless they are of this term. */
+/*
+ * Reads the primary's traits. Leaves `theirs` empty unless they are of this
+ * term.
+ */
 static void read_traits(struct action *action, struct buf *theirs)
 {
     struct record_store_conn *store = &action->store;
@@ -180,7 +187,11 @@ static bool is_primary(const struct action *action)
     return strcmp(action->failover.out.primary, action->self) == 0;
 }
 
-/* `last`: that of this server's previous monitor in its present role. */
+/*
+ * A primary raises an alarm while it does not serve. A standby repeats the
+ * primary's alarm once it has checked whether it would serve. `last` is the
+ * alarm of this server's previous monitor in its present role.
+ */
 static uint64_t next_alarm(const struct inspection *inspection, uint64_t last,
                            const char *theirs)
 {
@@ -228,7 +239,10 @@ static void exchange_traits(struct action *action,
 
 /* --- the result --- */
 
-/* A primary that does not serve moves under the same conditions as one that stalls. */
+/*
+ * A primary that does not serve is moved under the same conditions as one that
+ * stalls: the rate limit and Pacemaker must allow it.
+ */
 static bool may_resign(struct action *action)
 {
     const char *refusal = reaction_find_refusal(action);
@@ -258,7 +272,10 @@ static void log_difference(const struct ocf *ocf, const char *these,
     }
 }
 
-/* Takes `defects`. False: they are as before. */
+/*
+ * Stores `defects`, which then belong to the action. False: they have not
+ * changed.
+ */
 static bool keep_defects(struct action *action, struct buf *defects)
 {
     const char *before = buf_text(&action->defects), *now = buf_text(defects);
@@ -277,7 +294,11 @@ static bool keep_defects(struct action *action, struct buf *defects)
 
 /* --- the occasion --- */
 
-/* The settings of a busy server stay missing. */
+/*
+ * The tool asks for an inspection by removing the node's settings from the
+ * group. A busy server cannot report its settings, so there a missing key is no
+ * request.
+ */
 static bool is_requested(struct action *action)
 {
     struct record_store_conn *store = &action->store;
@@ -307,7 +328,10 @@ bool checkup_run(struct action *action, int server, bool promoted)
                defects = {0};
     char path[PATH_MAX];
 
-    /* A check would wait for what stalls, and the stall is reported. */
+    /*
+     * While the pulse has a fault, a check would only hang with the server or
+     * the disk. The pulse reports that fault itself.
+     */
     if (failover->out.successor == FAILOVER_UNREAD ||
         pulse_look(action->ocf).fault != PULSE_WELL ||
         ocf_now_ms() >= budget_action_ms(action->ocf, BUDGET_STOP))
@@ -323,7 +347,12 @@ bool checkup_run(struct action *action, int server, bool promoted)
     buf_printf(&saved, "%" PRIu64 "\n",
                is_primary(action) ? answered
                                   : inspection_digest(buf_text(&theirs)));
-    /* A primary that refuses the agent too still needs an answer to its alarm. */
+    /*
+     * While no primary serves, a standby skips the costly checks, so that it
+     * does not delay a failover. The exception is an alarm: a primary that
+     * refuses even the agent does not count as serving, but still needs an
+     * answer.
+     */
     const uint64_t asked = precondition_alarm(buf_text(&theirs));
     const bool requested = is_requested(action),
                vacant = !failover->out.serves && failover->out.term > 0 &&

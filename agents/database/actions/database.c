@@ -48,10 +48,16 @@ static void tend_residents(const struct ocf *ocf, bool changed)
     process_end_hung(ocf);
     fast_tend(ocf, changed);
     program_look(ocf, &program);
-    /* Pacemaker skips the reload of a node that it demotes in the same transition. */
+    /*
+     * Pacemaker skips the reload of a node that it demotes in the same
+     * transition, so every action applies what a reload would.
+     */
     if (program.answered && action_is_pacemakers())
         role_tell(ocf, ROLE_RELOADED);
-    /* By hand, the agent may not know the node's name. */
+    /*
+     * Called by hand, the agent may not know the node's name, which these
+     * processes need.
+     */
     if (program.state != PROGRAM_STOPPED && action_is_pacemakers()) {
         pulse_tend(ocf);
         http_check_tend(ocf);
@@ -97,7 +103,11 @@ static int change(struct ocf *ocf, int (*run)(struct ocf *ocf))
     if (!turn_await(ocf, TURN_CHANGE)) {
         if (run != lifecycle_stop)
             return OCF_ERR_GENERIC;
-        /* No further step begins. The filter stays. */
+        /*
+         * The holder of the turn cannot be killed, but a stop must go on. End
+         * the processes that could start another step. The packet filter stays
+         * until the server has stopped.
+         */
         process_end(ocf, PROCESS_PULSE);
         process_signal(ocf, PROCESS_LEASE, SIGKILL);
     }
@@ -124,7 +134,10 @@ static int change(struct ocf *ocf, int (*run)(struct ocf *ocf))
 
 static int run_start(struct ocf *ocf)
 {
-    /* No stop ends the keeper, so it would outlast every upgrade. */
+    /*
+     * No stop ends hotwarm-address, so it would keep running its old program
+     * after every upgrade. Replace it while it holds no address.
+     */
     if (keeper_is_idle())
         keeper_replace(outdated_find(KEEPER_NAME));
     int code = change(ocf, lifecycle_start);
@@ -153,8 +166,12 @@ static int run_demote(struct ocf *ocf)
     return change(ocf, lifecycle_demote);
 }
 
-/* Pacemaker is about to promote `node`. If this one is still promoted, it has forgotten that.
- * True: so it is. */
+/*
+ * Pacemaker is about to promote `node`. If this node is still promoted,
+ * Pacemaker has forgotten that, and there would be two primaries. The first
+ * time, this makes Pacemaker decide again; the second time, it demotes this
+ * node. True: this node was promoted.
+ */
 static bool defend_role(struct ocf *ocf, const char *node)
 {
     struct program_seen program;
@@ -170,7 +187,11 @@ static bool defend_role(struct ocf *ocf, const char *node)
     return true;
 }
 
-/* A step that is still at work must not keep or take the addresses of another node. */
+/*
+ * Before another node's promotion, this node gives up its role even if it
+ * cannot get the turn. A step that is still at work must not keep or take the
+ * addresses that the other node is about to get.
+ */
 static int run_notify(struct ocf *ocf)
 {
     const char *self = getenv("OCF_RESKEY_CRM_meta_on_node");
@@ -181,7 +202,11 @@ static int run_notify(struct ocf *ocf)
         return handback_stand_by(ocf);
     if (lifecycle_is_notice("post", "stop"))
         leaving_note(ocf, NULL);
-    /* They need no turn. A step may be waiting for the standby, whose start waits for them. */
+    /*
+     * These notifications have no work that needs the turn, and must not wait
+     * for it. A step may hold it while waiting for a standby, whose start in
+     * turn waits for them.
+     */
     if (lifecycle_is_notice("post", "stop") ||
         lifecycle_is_notice(NULL, "start"))
         return OCF_SUCCESS;
@@ -202,11 +227,19 @@ static int run_notify(struct ocf *ocf)
     if (lifecycle_is_notice("pre", "stop") && self != NULL &&
         demotion_spares_primary())
         demotion_avert_restart(ocf, self);
-    /* It has no work. A step may be waiting for a lost successor, whose fencing waits for this. */
+    /*
+     * After a demotion, only the successor has work. Another standby must not
+     * wait for the turn: its step may be connecting to a successor that is
+     * lost, and Pacemaker fences that node only after this notification.
+     */
     if (lifecycle_is_notice("post", "demote") && self != NULL &&
         strcmp(node, self) != 0)
         return OCF_SUCCESS;
-    /* Beside a stalled node, a failover needs the server that Pacemaker is restarting. */
+    /*
+     * On a stalled node, only the notifications of a promotion wait for the
+     * turn. The others would keep Pacemaker from restarting a crashed server on
+     * another node, whose report the failover needs.
+     */
     if (lifecycle_is_notice(NULL, "promote") ? turn_await(ocf, TURN_ROUTINE)
                                              : turn_await_unless_stalled(ocf))
         return lifecycle_notify(ocf);
@@ -229,7 +262,11 @@ static bool answers(struct ocf *ocf)
     return answered;
 }
 
-/* A step that takes long is promoting, shutting down or restarting the server, unless that hangs. */
+/*
+ * For a monitor that has not got the turn: whether it may leave the server to
+ * the holder. A step takes long when it promotes, shuts down or restarts the
+ * server, which is no failure unless the server hangs.
+ */
 static bool is_in_hand(struct ocf *ocf, struct program_seen *program)
 {
     struct program_seen later;
@@ -241,12 +278,19 @@ static bool is_in_hand(struct ocf *ocf, struct program_seen *program)
         return false;
     if (answers(ocf))
         return true;
-    /* Its shutdown may have ended just now. */
+    /*
+     * The server may not have answered because the step's shutdown has just
+     * ended.
+     */
     program_look_briefly(ocf, &later);
     return later.state == PROGRAM_IDLE;
 }
 
-/* The holder may hang with the server. */
+/*
+ * The holder of the turn may hang with the server. So let the pulse end this
+ * monitor even while it waits, in case a takeover needs a notification that is
+ * queued behind it.
+ */
 static bool await_turn_to_monitor(const struct ocf *ocf)
 {
     struct program_seen program;

@@ -62,7 +62,10 @@ bool demotion_spares_primary(void)
     return *primary == '\0' && *successor == '\0';
 }
 
-/* The clients of a server that has ended are waiting. */
+/*
+ * Whether to spend time on averting Pacemaker's plan. Not if the server has
+ * ended: its clients are waiting for the recovery.
+ */
 static bool is_worth_keeping(const struct ocf *ocf,
                              struct program_seen *program)
 {
@@ -81,7 +84,11 @@ void demotion_avert_stop(const struct ocf *ocf, const char *self)
     bool lost = is_stopping(self) && forgotten_role_restore_score(
                                          ocf, ocf_text(ocf, DATABASE_GROUP));
 
-    /* A node loses its scores together, and a promotion may be waiting for a standby's. */
+    /*
+     * A node loses all its scores together. So if the replica's was lost,
+     * restore the database's too, even on a standby: a promotion may be waiting
+     * for it.
+     */
     if (lost || program.promoted)
         lost |= forgotten_role_restore_own_score(ocf);
     if (lost)
@@ -127,8 +134,10 @@ static int await_replay(struct ocf *ocf, uint64_t ms, uint64_t *took_ms)
     return rc;
 }
 
-/* Each round applies what has arrived during the one before. If it is no shorter than that one,
- * the standby is as close as it gets. */
+/*
+ * Each round applies what has arrived during the one before. If a round is no
+ * shorter than the previous one, more rounds would bring the standby no closer.
+ */
 static void catch_up(struct ocf *ocf)
 {
     uint64_t until_ms = ocf_now_ms() + CATCH_UP_MS, took_ms = 0,
@@ -151,7 +160,10 @@ static void catch_up(struct ocf *ocf)
             "rest");
 }
 
-/* If not, clients are waiting already. */
+/*
+ * Whether `primary` still serves by the record. If it does not, clients are
+ * waiting already, and nothing may be delayed.
+ */
 static bool has_open_term(struct ocf *ocf, const char *primary)
 {
     struct action action;
@@ -203,8 +215,11 @@ void demotion_explain(const struct ocf *ocf, const struct program_seen *program,
     incident_note_closing(ocf, why);
 }
 
-/* The rest of the demotion restarts the server. Where nodes share processors or a disk, as virtual
- * machines do, that would lengthen the clients' wait. */
+/*
+ * Gives the successor a moment to open, because the rest of the demotion
+ * restarts this server. Where nodes share processors or a disk, as virtual
+ * machines do, that restart would lengthen the clients' wait.
+ */
 static void await_successor(struct action *action, const char *node)
 {
     uint64_t until_ms = ocf_now_ms() + SUCCESSOR_MS;
@@ -237,12 +252,20 @@ static bool begin_move(struct action *action, const char *node,
         dismissal_run(action);
     role_tell(action->ocf, ROLE_CLOSING);
     action_limit_progress(action, limit_ms);
-    /* A successor that Pacemaker does not restart is outdated as well. */
+    /*
+     * Hand over only to a successor that can go on running. That excludes one
+     * that Pacemaker is about to start. And if Pacemaker restarts this node for
+     * a changed parameter, a successor that it does not restart has the old
+     * value too.
+     */
     if (fast_is_wanted(action->ocf) && !is_starting(node) &&
         !(is_starting(action->self) && *started_outdated() != '\0') &&
         failover_drain(failover, node, &demoted) &&
         role_tell(action->ocf, ROLE_LOST)) {
-        /* The successor would take the move for a failure. */
+        /*
+         * Note the demotion before the successor opens. Otherwise it would
+         * enter this planned move in the history as a failure.
+         */
         events_note_demotion(action, FAILOVER_DONE);
         failover_hand_over(failover, node);
         if (!demoted)
@@ -258,7 +281,11 @@ enum failover_result demotion_close(struct action *action, bool runs,
     char node[NODES_NAME_BYTES];
 
     demotion_find_successor(node);
-    /* That promotion needs this report. One that is planned later gets it from its notification. */
+    /*
+     * The promotion that follows needs this node's report, so wait for a
+     * replica group that is electing a leader. Without a successor, do not
+     * wait: a later promotion gets the report from its notification.
+     */
     if (*node != '\0')
         record_store_await_election();
     if (runs && *node != '\0' && strcmp(node, action->self) != 0 &&

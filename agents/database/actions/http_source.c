@@ -68,7 +68,10 @@ static bool read_lag(struct source *source, struct record_store_conn *store,
     return text != NULL;
 }
 
-/* What cannot be read stays as it was: readers are served during a failover, and in maintenance. */
+/*
+ * If the group cannot be read, the last facts stay, so that balancers keep
+ * sending readers during a failover and in maintenance mode.
+ */
 static void read_replication(struct source *source)
 {
     const struct ocf *ocf = source->ocf;
@@ -177,7 +180,10 @@ static void end_child(struct source *source)
                                : strsignal(WTERMSIG(status)));
 }
 
-/* Its loop turns at least once a second. */
+/*
+ * The child's loop runs at least once a second, so it hangs if it has used no
+ * processor time for several ticks.
+ */
 static bool child_hangs(struct source *source)
 {
     const struct timespec before = source->used;
@@ -228,7 +234,10 @@ static bool tick(struct source *source)
     return true;
 }
 
-/* This process would get that port during a restart, and keep the server from starting. */
+/*
+ * Whether the database itself needs http_port. This process would take that
+ * port while the server restarts, and so keep it from starting.
+ */
 static bool is_reserved(struct ocf *ocf)
 {
     int64_t port = ocf_number(ocf, DATABASE_HTTP_PORT);

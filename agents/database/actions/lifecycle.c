@@ -43,7 +43,7 @@ enum {
     /* How long an action waits for replication that it has started. */
     CONNECT_MS = 1000,
     PAUSE_MS = 50,
-    CONNECT_PAUSES = 3 /* until it asks whether the primary runs at all */
+    CONNECT_PAUSES = 3 /* before it checks that the primary is up */
 };
 
 /* --- exit codes --- */
@@ -80,7 +80,10 @@ static int action_exit_code(const struct action *action,
 static int degraded(const struct action *action, const char *what,
                     const char *why, bool promoted)
 {
-    /* A truncated command might name another node, so at most the first sentence is kept. */
+    /*
+     * If the reason is too long, Pacemaker cuts it, and a command that is cut
+     * off might name another node. So keep at most the first sentence.
+     */
     if (promoted && strstr(why, " hotwarm ") != NULL &&
         strlen(what) + strlen(why) > OCF_REASON_MAX) {
         const char *end = strstr(why, ". "), *name = ocf_instance(action->ocf);
@@ -109,7 +112,10 @@ static int monitor_exit_code(const struct action *action,
     case FAILOVER_DONE:
         return promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
     case FAILOVER_WAITS:
-        /* The site's report has that. A relay's copy is no failure. */
+        /*
+         * A relay that waits, as for a copy, has not failed. The site's report
+         * says what it waits for.
+         */
         if (promoted && action->failover.out.relays)
             return OCF_RUNNING_PROMOTED;
         return degraded(action, "read-only: ", action->failover.out.why,
@@ -139,8 +145,12 @@ static bool is_primary_down(struct action *action)
                FAILOVER_PORT_CLOSED;
 }
 
-/* Replication that was started just now usually runs a moment later. Else the node would
- * count as stalled until its next monitor. Without a primary, the promotion waits for this action. */
+/*
+ * Replication that was started just now usually runs a moment later, so wait
+ * for it. Otherwise the node would count as stalled until its next monitor. But
+ * stop if the primary is down, because the next promotion waits for this
+ * action.
+ */
 static enum failover_result monitor_standby(struct action *action)
 {
     struct failover *failover = &action->failover;
@@ -161,8 +171,11 @@ static enum failover_result monitor_standby(struct action *action)
     return role_publish(action, result, false);
 }
 
-/* The next promotion would wait for this start's attempt to follow, which nothing can interrupt. A primary
- * that starts too, as after an outage, comes up read-only. */
+/*
+ * Whether a start should not try to follow the record's primary. Nothing can
+ * interrupt that attempt, so the next promotion would wait for it. A primary
+ * that starts too, as after an outage, comes up read-only.
+ */
 static bool is_primary_away(struct action *action)
 {
     struct record record;
@@ -215,7 +228,11 @@ static bool is_notified(void)
     return notify != NULL && strcasecmp(notify, "true") == 0;
 }
 
-/* The reason tells the other nodes that this one does not count (placement.h). */
+/*
+ * Sets an exit reason that the other nodes read: it tells them that this node
+ * cannot hold the database, so the first promotion does not wait for it
+ * (placement.h).
+ */
 static bool lacks_server(const struct ocf *ocf)
 {
     const struct database_kind *kind = ocf_kind(ocf);
@@ -227,7 +244,10 @@ static bool lacks_server(const struct ocf *ocf)
     return package != NULL;
 }
 
-/* True only if the record proves it. A member may hold writes that others rely on. */
+/*
+ * Whether another node has been promoted without this one. True only if the
+ * record proves it: a member may hold writes that others rely on.
+ */
 static bool was_replaced(const struct record *record, const char *self)
 {
     const struct record_node *own = record_get(record, self);
@@ -259,7 +279,10 @@ static int start_server(struct action *action)
         action_limit_progress(action,
                               served ? START_SERVED_MS : START_VACANT_MS);
     halt_note_answer(action->ocf);
-    /* After a power cut, the last report is still there. */
+    /*
+     * After a power cut, no stop has removed this node's last health and
+     * details, and the other nodes would still believe them.
+     */
     if (known) {
         record_store_group.write_health(&action->store, action->self, NULL);
         details_withdraw(&action->store, action->self);
@@ -309,11 +332,18 @@ int lifecycle_start(struct ocf *ocf)
             contact_note_start(&action);
         events_note_start(&action);
         startup_flush(&action.database);
-        /* For the driver's note_site, before the server logs its backlog. */
+        /*
+         * Reading the record calls the driver's note_site. That must happen
+         * before the server applies its backlog, which MySQL would otherwise
+         * log under the other site's server_id.
+         */
         if (action.failover.site != NULL)
             failover_read_record(&action.failover, &(struct record){.term = 0});
         result = heed_reinit(&action, join(&action));
-        /* The next monitor or promotion reports the problem. */
+        /*
+         * The start succeeds without the group. The next monitor or promotion
+         * reports the problem.
+         */
         if (result == FAILOVER_UNKNOWN) {
             ocf_log(ocf, LOG_WARNING, "%s", action.store.why);
             role_publish_unknown(&action);
@@ -343,7 +373,11 @@ int lifecycle_stop(struct ocf *ocf)
     contact_begin(&action, ocf);
     record_store_make_way(&action.store);
     action.database.purpose = DATABASE_TO_STOP;
-    /* A stop gets the parameters of the last start or reload, and Pacemaker reloads no demoted instance. */
+    /*
+     * A stop never ends a standby's delay, because its `delayed` may be out of
+     * date: it gets the parameters of the last start or reload, and Pacemaker
+     * does not reload a demoted instance.
+     */
     action.failover.policy.keeps_delay = action.kind->driver->suspend != NULL;
     action.database.deadline_ms = budget_action_ms(ocf, BUDGET_STOP);
     action.database.progress_ms = action.database.deadline_ms;
@@ -448,8 +482,12 @@ static int check_server(struct ocf *ocf, struct tally_lags *lags)
     if (program.state == PROGRAM_STOPPED || program.state == PROGRAM_IDLE) {
         if (ocf_is_probe(ocf) && !program.answered)
             probe_report(ocf);
-        /* A demotion may have stopped it, which nobody else reports. A standby's recovery begins
-         * with a notification, which waits for this monitor. */
+        /*
+         * ocf_not_running waits for the supervisor's report of the exit. Skip
+         * that wait if a demotion may have stopped the server, because nobody
+         * reports that. Skip it on a standby too: its recovery begins with a
+         * notification, which waits for this monitor.
+         */
         code = ocf_role(ocf) != OCF_ROLE_PROMOTED ||
                        (!program.answered && first_monitor_is_awaited())
                    ? OCF_NOT_RUNNING
@@ -516,8 +554,10 @@ int lifecycle_monitor(struct ocf *ocf)
 
 /* --- changes of the role --- */
 
-/* True, with a reason, if a promotion that Pacemaker knows nothing of might make a second
- * primary. */
+/*
+ * For a promotion by hand. True, with a reason, if it might make a second
+ * primary, since Pacemaker demotes no other node for it.
+ */
 static bool has_other_primary(struct action *action)
 {
     struct record record;
@@ -532,7 +572,10 @@ static bool has_other_primary(struct action *action)
                     record.primary, ocf_instance(action->ocf), action->self);
 }
 
-/* A primary that Pacemaker has forgotten closes on its notification. */
+/*
+ * Repeats the promotion while another primary still serves. If Pacemaker has
+ * forgotten that primary, it closes when it is notified of this promotion.
+ */
 static enum failover_result confirm(struct action *action, bool again)
 {
     enum failover_result result;
@@ -552,12 +595,18 @@ static int take_role(struct action *action, bool again)
     struct ocf *ocf = action->ocf;
     enum failover_result result = confirm(action, again);
 
-    /* After a success, Pacemaker would start the address here. */
+    /*
+     * Another primary still serves, so the promotion must fail. After a
+     * success, Pacemaker would start the address on this node.
+     */
     if (result == FAILOVER_WAITS && action->failover.out.contested) {
         program_set_role(ocf, false, "");
         return OCF_FAIL(ocf, OCF_ERR_GENERIC, "%s", action->failover.out.why);
     }
-    /* It stays as it was. The next monitor reports the problem. */
+    /*
+     * This server was promoted already, and keeps serving although the record
+     * cannot be read. The next monitor reports the problem.
+     */
     if (result == FAILOVER_UNKNOWN && again) {
         ocf_log(ocf, LOG_WARNING, "%s", action->store.why);
         return OCF_SUCCESS;
@@ -584,7 +633,10 @@ int lifecycle_promote(struct ocf *ocf)
     again = program.state == PROGRAM_RUNS && program.promoted;
     if (again && !action_is_pacemakers())
         return OCF_SUCCESS;
-    /* Pacemaker has overlooked this node, and restarts it after a failure. */
+    /*
+     * The server runs with an old value of a parameter, because Pacemaker has
+     * missed its restart. Failing the promotion makes Pacemaker restart it.
+     */
     if (!again && !role_is_held(ocf) && *started_outdated() != '\0')
         return OCF_FAIL(ocf, OCF_ERR_GENERIC, PRECONDITION_CHANGE "%s",
                         started_outdated());
@@ -619,7 +671,10 @@ int lifecycle_demote(struct ocf *ocf)
     result = demotion_close(&action, program.state == PROGRAM_RUNS, CHANGE_MS);
     events_note_demotion(
         &action, program.state == PROGRAM_RUNS ? result : FAILOVER_FAILED);
-    /* It is isolated, which is what matters. The next monitor records its position. */
+    /*
+     * The server is isolated, so the demotion succeeds although the record
+     * could not be written. The next monitor records its position.
+     */
     if (result == FAILOVER_UNKNOWN)
         ocf_log(ocf, LOG_WARNING, "%s", action.store.why);
     else if (result == FAILOVER_BUSY)
@@ -634,7 +689,10 @@ int lifecycle_demote(struct ocf *ocf)
     return code == OCF_SUCCESS ? program_set_role(ocf, false, "") : code;
 }
 
-/* On the primary, before a stop of other nodes. After a failure, the monitors do the same. */
+/*
+ * On the primary, before Pacemaker stops other nodes: lets commits stop waiting
+ * for them. If this fails, the next monitor does the same.
+ */
 static void prepare_stop(struct ocf *ocf)
 {
     struct action action;
@@ -684,7 +742,10 @@ int lifecycle_notify(struct ocf *ocf)
         prepare_stop(ocf);
     if (!lifecycle_is_notice(NULL, "promote") || program.promoted)
         return OCF_SUCCESS;
-    /* As a monitor, it may wait for a new primary that has failed. */
+    /*
+     * After a promotion, this follows the new primary as a monitor does. That
+     * primary may have failed already, so a step may take the turn away.
+     */
     turn_yield(lifecycle_is_notice("post", "promote") && fast_is_wanted(ocf));
     contact_begin(&action, ocf);
     if (lifecycle_is_notice("pre", "promote"))

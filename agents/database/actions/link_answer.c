@@ -21,7 +21,10 @@ static void greet(struct ocf *ocf, struct buf *answer)
     action_end(&action);
 }
 
-/* From the replica group, so that it needs neither the server nor the turn. */
+/*
+ * Reads the primary's settings from the replica group, so that the answer needs
+ * neither the server nor the turn.
+ */
 static void tell_settings(struct ocf *ocf, struct buf *answer)
 {
     struct action action;
@@ -40,7 +43,10 @@ static void tell_settings(struct ocf *ocf, struct buf *answer)
     action_end(&action);
 }
 
-/* Anybody can read a note, and the ticket has a key. */
+/*
+ * Whether this ticket is asked for the first time. Only its digest is noted,
+ * because every user can read a note, and the ticket contains the copy's key.
+ */
 static bool is_new(const struct ocf *ocf, const char *ticket)
 {
     char digest[32];

@@ -36,8 +36,11 @@ static void complain(const struct ocf *ocf, const char *why)
 
 /* --- for actions --- */
 
-/* Notes what the process depends on, and a reload can change. False: that is as before, or a
- * new process would have no secret. */
+/*
+ * Notes the parameters and the secret that the process depends on. True: they
+ * have changed, so it must be restarted. False also if the secret cannot be
+ * read, because a new process could not work.
+ */
 static bool note_wanted(const struct ocf *ocf)
 {
     char secret[CLUSTER_SECRET_ID_BYTES], identity[PROCESS_IDENTITY_BYTES];
@@ -83,7 +86,10 @@ struct keeper {
     uint64_t tick_ms, hosted_ms;
 };
 
-/* False: the link would get the server's port during a restart, and keep it from starting. */
+/*
+ * False: the database itself needs site_port. The link would take that port
+ * while the server restarts, and so keep it from starting.
+ */
 static bool make_command(struct ocf *ocf, struct argv *command)
 {
     const unsigned port = (unsigned)ocf_number(ocf, DATABASE_SITE_PORT);
@@ -164,7 +170,10 @@ static void hear_link(struct keeper *keeper)
     const struct cmsghdr *rights = len >= 0 ? CMSG_FIRSTHDR(&message) : NULL;
     int fd;
 
-    /* It has ended without reading its rank. Its last words come next. */
+    /*
+     * hotwarm-link has ended without reading its rank. The next read still
+     * returns its last message, which says why.
+     */
     if (len < 0 && errno == ECONNRESET)
         return;
     if (rights != NULL && rights->cmsg_type == SCM_RIGHTS) {
@@ -208,7 +217,10 @@ static void tell_rank(struct keeper *keeper)
         keeper->rank = rank;
 }
 
-/* The role's marker is in the run directory. */
+/*
+ * Watches the run directory, where the role's marker is, so that hotwarm-link
+ * learns of a new rank at once.
+ */
 static void serve(struct ocf *ocf)
 {
     struct keeper keeper = {.ocf = ocf, .link = -1, .hosted_ms = ocf_now_ms()};

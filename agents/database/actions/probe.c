@@ -5,7 +5,10 @@
 #include "agents/database/node/action.h"
 #include "agents/database/report/inventory.h"
 
-/* For each of three steps. */
+/*
+ * The time for each of the three parts: reading the record, examining the
+ * server, and writing the inventory.
+ */
 enum { STEP_MS = 2000 };
 
 #define WEEK_S "604800"

@@ -39,7 +39,10 @@ void reinit_dismiss(struct action *action)
               GROUP_KEY(&action->store, REINIT_KEY, action->self));
 }
 
-/* The driver's context describes the old server and its data. */
+/*
+ * Makes a new context for the driver, because the old one describes a server
+ * and data that are gone.
+ */
 static void renew_driver(struct action *action)
 {
     action->kind->leave(action->failover.driver_context);

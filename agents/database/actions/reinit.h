@@ -18,7 +18,7 @@
 /* Whether there is an order that may be carried out now. */
 bool reinit_is_due(struct action *action);
 
-/* The server works, so that an ordinary copy follows. */
+/* Drops the order. If the server works, an ordinary copy replaces its data. */
 void reinit_dismiss(struct action *action);
 
 /* Stops the server, moves its data aside, and starts it. An enum ocf_exit, with a reason. */
