@@ -10,7 +10,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-/* Pacemaker's header has code that converts as ours may not. */
+/*
+ * Pacemaker's header has inline code with conversions that our warnings forbid.
+ */
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wconversion"
 #pragma GCC diagnostic ignored "-Wsign-conversion"

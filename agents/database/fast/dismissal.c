@@ -14,7 +14,10 @@
 enum {
     PAUSE_MS = 3,
     ANSWER_MS = 250,
-    /* If the action is killed. A shutdown that takes longer refuses clients for the rest of its time. */
+    /*
+     * The gate opens by itself after this long, in case the action is killed.
+     * If a shutdown takes longer, clients are refused for the rest of it.
+     */
     CLOSED_MS = 60000
 };
 

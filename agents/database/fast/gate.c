@@ -16,7 +16,10 @@
 #define NOTE "gate"
 #define SET "closed"
 
-/* It does not begin with the name of the lease's tables, for whose end administrators wait. */
+/*
+ * The gate's table must not be named like the lease's tables, because the
+ * manual tells administrators to wait until those are gone.
+ */
 static const char *name_table(const struct ocf *ocf, char name[GUARD_WHY_BYTES])
 {
     char resource[GUARD_WHY_BYTES];
@@ -114,7 +117,10 @@ static void add_rules(const char *table, const char *address, unsigned port,
                table, ip, address, port);
 }
 
-/* Its chains come before that of guard_refuse. */
+/*
+ * The gate's chains run before that of guard_refuse, so a closed gate drops a
+ * SYN before it can be refused.
+ */
 static void add_table(const char *table, const struct gate_scope *scope,
                       struct buf *commands)
 {

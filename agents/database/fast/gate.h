@@ -34,7 +34,11 @@ bool gate_tend(const struct ocf *ocf, const struct gate_scope *scope);
 /* After gate_tend. It lasts for `ms`, or until gate_open or gate_tend. */
 bool gate_close(const struct ocf *ocf, uint64_t ms);
 
-/* Neither this nor gate_tend opens it while such an address is left on a demoted node. */
+/*
+ * Neither gate_open nor gate_tend opens the gate while a demoted node still has
+ * an address that constraints place. Its clients would reach a read-only
+ * server.
+ */
 void gate_open(const struct ocf *ocf);
 
 void gate_remove(const struct ocf *ocf);

@@ -64,7 +64,10 @@ bool guard_run(struct guard *guard, struct buf *commands)
     return rc == 0;
 }
 
-/* Also if another process has made them. */
+/*
+ * Whether the filter's tables have their rules, also if another process has
+ * made them.
+ */
 static bool has_rules(struct guard *guard)
 {
     struct buf commands = {0};
@@ -96,7 +99,10 @@ bool guard_begin(struct guard *guard, const char *resource)
     if (library_open("libnftables.so.1", "package nftables", functions,
                      guard->why, sizeof guard->why) == NULL)
         return false;
-    /* Without it, libnftables would end the process. */
+    /*
+     * Try a netlink socket first: libnftables would end the process if it could
+     * not open one.
+     */
     guard->socket =
         socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER);
     if (guard->socket < 0) {
@@ -133,8 +139,12 @@ static void add_tables(const struct guard *guard, struct buf *commands)
     }
 }
 
-/* Every packet has the key 0, so a set only says whether it has an element. The ring counts
- * only beside a grant, so that a release which knows no ring can close the filter too. */
+/*
+ * Every packet is given the key 0, so a lookup only tells whether the set has
+ * an element. The ring admits packets only while a `granted` set has one too.
+ * So a release that knows no ring still closes the filter when it flushes those
+ * sets.
+ */
 static void add_chains(const struct guard *guard, enum netfilter_family which,
                        struct buf *commands)
 {
@@ -185,7 +195,11 @@ static void add_rules(const struct guard *guard, const char *scope,
     while ((word = strsep(&rest, " ")) != NULL) {
         if (inet_pton(AF_INET, word, &address) == 1) {
             add_jumps("inet", table, "ip daddr", "ip saddr", word, commands);
-            /* The node has to hear a successor's announcement, for its own clients. */
+            /*
+             * Only outgoing ARP packets are filtered. The node must still hear
+             * a successor's announcement, so that clients on this node find the
+             * address.
+             */
             buf_printf(commands,
                        "add rule arp %s output arp saddr ip %s jump lease\n",
                        table, word);
@@ -304,7 +318,10 @@ bool guard_arm(struct guard *guard, uint64_t ms)
         return true;
     if (guard->until_ring == 0)
         do_without_ring(guard, LOST);
-    /* Somebody may have removed them, or their rules. */
+    /*
+     * The timer could not be started. Somebody may have removed the tables or
+     * their rules, so create them again.
+     */
     add_tables(guard, &commands);
     if (guard->scope[0] != '\0')
         add_rules(guard, guard->scope, &commands);
@@ -326,7 +343,10 @@ static bool set_scope(struct guard *guard, const char *scope)
     return true;
 }
 
-/* If the ring's grant is lost, the previous timer lasts until the next renewal. */
+/*
+ * If the packet with the ring's grant is lost, the filter stays open: the
+ * previous timer lasts until the next renewal, which uses a transaction.
+ */
 bool guard_open(struct guard *guard, const char *scope)
 {
     if (guard->until_ring == 0) {

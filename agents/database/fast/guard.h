@@ -75,9 +75,11 @@ bool guard_close(struct guard *guard);
 /* Also tables that were loaded with a saved ruleset. */
 void guard_remove(struct guard *guard);
 
-/* Resets new connections to `port`, with a table of its own. That lasts until guard_admit, or
- * until this process and the children that it starts meanwhile have ended. False, for example,
- * on a kernel before 5.12. */
+/*
+ * Resets new connections to `port`, with a table of its own. That lasts until
+ * guard_admit, or until this process and the children that it starts meanwhile
+ * have ended. It returns false, for example, on a kernel before 5.12.
+ */
 bool guard_refuse(struct guard *guard, unsigned port);
 void guard_admit(struct guard *guard);
 

@@ -106,8 +106,12 @@ static void send_packets(const struct guard_ring *ring, enum element element)
            (const struct sockaddr *)&to, sizeof to);
 }
 
-/* A busy kernel leaves the ARP packet to ksoftirqd. A large nftables transaction makes it busy, and
- * would also hold up the transaction that replaces the packet. */
+/*
+ * Sends the packets, and waits for their elements. A busy kernel leaves the ARP
+ * packet to ksoftirqd, so it may be late. Giving up early would not help: a
+ * large nftables transaction makes the kernel busy, and would also hold up the
+ * transaction that replaces the packet.
+ */
 static bool add(const struct guard_ring *ring, enum element element)
 {
     const uint64_t until_ms =

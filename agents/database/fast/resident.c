@@ -87,7 +87,10 @@ static struct ctl *send_with_key(const struct ocf *ocf, const char *command,
                key);
     if (value != NULL)
         buf_printf(&text, "$%zu\r\n%s\r\n", strlen(value), value);
-    /* Each renewal passes through the voters. */
+    /*
+     * Each renewal passes through the local voter, so that gets this process'
+     * priority too.
+     */
     priority_offer(ctl_socket(ctl));
     send(ctl_socket(ctl), text.data, text.len, MSG_NOSIGNAL);
     buf_free(&text);
@@ -199,7 +202,11 @@ static void perform(struct resident *resident, struct resident_effect effect,
             step_ask_lease(resident->ocf, &resident->control, 0);
         break;
     case RESIDENT_REMOVE_FILTER:
-        /* It has stayed closed while the step's order waited for a request to end. */
+        /*
+         * The filter has kept the standbys out until now, while the step's
+         * order waited for a request for the lease to end. That time must not
+         * count against them.
+         */
         if (guard->enforced && !resident->served)
             action_save_reopening(resident->ocf, 0);
         guard_remove(guard);
@@ -289,7 +296,11 @@ static bool read_job(struct resident *resident, enum source source,
     return false;
 }
 
-/* It takes all orders, because a request that no majority answers lasts a whole lease. */
+/*
+ * Reads all orders that are waiting. Otherwise a request for the lease could
+ * come between two of them, and one that no majority answers lasts a whole
+ * lease.
+ */
 static void on_step(struct resident *resident)
 {
     struct step_order order;
@@ -336,7 +347,10 @@ static bool announces(const char *bytes, size_t len, const char *message)
     return memmem(bytes, len, message, strlen(message)) != NULL;
 }
 
-/* A group without a majority refuses the subscription. */
+/*
+ * An error reply means that the group has no majority, and has refused the
+ * subscription. Close the connection, so that it is made again.
+ */
 static void on_event(struct resident *resident)
 {
     char bytes[4096];

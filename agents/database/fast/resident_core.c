@@ -107,8 +107,11 @@ static const struct transition {
     {SERVING,             GRANTED,     SAME,               admit_clients},
     {VERIFYING | SERVING, EXPIRED,     RESIDENT_ACQUIRING, lapse},
 
-    /* Either primary, if the voters do not answer. Its filter stays in maintenance mode too:
-     * a standby may have taken over before it knew of that. */
+    /*
+     * A primary with or without a filter, if the voters do not answer. A filter
+     * stays in place in maintenance mode too, because a standby may have taken
+     * over before it knew of the maintenance.
+     */
     {PROBES | HOLDS,      REFUSED,     SAME,               ask_again},
 
     /* A primary that cannot serve. If no standby can either, it gets the lease back. */
@@ -173,7 +176,10 @@ static void want_later(const struct turn *turn, struct resident_job *job)
     job->pause_ms = earlier(2 * job->pause_ms, IDLE_MS);
 }
 
-/* A little less than the voters grant, as clocks differ. */
+/*
+ * The lease counts here for a little less than the voters grant, because clocks
+ * run at different rates, and the kernel rounds the filter's timer up.
+ */
 static uint64_t valid_ms(const struct resident_core *core)
 {
     return core->order.lease_ms - core->order.lease_ms / 50 - TICK_MS;
@@ -218,13 +224,20 @@ static void give_up(const struct turn *turn)
     vacate(turn);
 }
 
-/* Whatever the node still answers waits during an offer, so they become rarer. */
+/*
+ * Closes the filter and releases the lease, so that a standby can take over.
+ * Clients that the node could still answer have to wait meanwhile, so the pause
+ * between two offers doubles.
+ */
 static void offer(const struct turn *turn)
 {
     struct resident_core *core = turn->core;
 
     vacate(turn);
-    /* It may hang with the server, and only a new one can verify the next lease. */
+    /*
+     * A running step may hang with the server, and only a new step can verify
+     * the next lease.
+     */
     if (core->step.phase != RESIDENT_WAITS)
         emit(turn, RESIDENT_KILL_STEP, 0);
     core->lease.due_ms = core->lease.valid_until_ms =
@@ -240,7 +253,10 @@ static void ask(const struct turn *turn)
     emit(turn, RESIDENT_ASK_LEASE, turn->core->order.lease_ms);
 }
 
-/* A step that knows of the vacancy may hold the lease, which another grant would release. */
+/*
+ * A step that knows of the vacancy may have taken the lease. Do not ask
+ * meanwhile: take_over would release it after the grant.
+ */
 static void ask_if_candidate(const struct turn *turn)
 {
     struct resident_core *core = turn->core;
@@ -258,7 +274,11 @@ static void arm_and_ask(const struct turn *turn)
     ask(turn);
 }
 
-/* Each candidate leaves a better one the time to examine itself. */
+/*
+ * When this node may ask for a vacant lease. Each candidate waits according to
+ * its rank, so that a better one has the time to examine itself and claim
+ * first.
+ */
 static uint64_t own_turn_ms(const struct turn *turn)
 {
     const struct resident_core *core = turn->core;
@@ -267,9 +287,12 @@ static uint64_t own_turn_ms(const struct turn *turn)
                               (core->order.configured_ms * 3 / 8);
 }
 
-/* The local voter answers at once while it backs the primary, and says for how long. An idle
- * group does not miss its leader, so it is given a read as soon as a renewal is overdue. Its
- * election then runs while the lease does. */
+/*
+ * The local voter refuses at once while it backs the primary, and says for how
+ * much longer. An idle group does not notice that its leader is gone, so it is
+ * sent a read as soon as a renewal is overdue. Its election then runs while the
+ * lease expires, and not afterwards.
+ */
 static void await_vacancy(const struct turn *turn)
 {
     struct resident_core *core = turn->core;
@@ -334,19 +357,29 @@ static bool has_given_up(const struct turn *turn)
     return turn->now_ms > turn->core->lease.valid_until_ms + GIVE_UP_MS;
 }
 
-/* The record may still be writable, through Corosync, so a step can suspend the lease. */
+/*
+ * After a refusal. If the voters grant nothing for long, a step is told that
+ * the lease is not backed. The record may still be writable, through Corosync,
+ * and the step can then suspend the lease.
+ */
 static void ask_again(const struct turn *turn)
 {
     struct resident_core *core = turn->core;
     const uint64_t renewal_ms = core->order.lease_ms / RENEWALS;
 
-    /* The holder may release it. */
+    /*
+     * Ask again after one renewal's time at the latest, because the holder may
+     * release the lease early.
+     */
     core->lease.due_ms =
         turn->now_ms + earlier(turn->event->grant.wait_ms, renewal_ms);
     if (!has_given_up(turn))
         return;
     note_backing(turn, false);
-    /* That step's order would wait for another request that no majority answers. */
+    /*
+     * A request that no majority answers blocks this process for a whole lease.
+     * Pause before the next one, or the step's order would wait behind it.
+     */
     if (turn->now_ms - core->lease.asked_ms > 2 * renewal_ms)
         core->lease.due_ms = turn->now_ms + earlier(renewal_ms, ORDER_MS);
 }
@@ -382,7 +415,7 @@ static void check_expiry(const struct turn *turn)
         fire(turn, EXPIRED);
 }
 
-/* The running step does not know that the lease is vacant. */
+/* Whether the lease was found vacant after the running step began. */
 static bool is_step_outdated(const struct resident_core *core)
 {
     return core->step.phase != RESIDENT_WAITS &&
@@ -410,7 +443,11 @@ static void end_job(const struct turn *turn, struct resident_job *job)
     job->phase = RESIDENT_WAITS;
 }
 
-/* A standby's simulation is about the loss of the primary, and may be minutes old. */
+/*
+ * Whether Pacemaker's configuration allows no promotion. Only a simulation from
+ * this node's own term as primary counts. One from its time as a standby was
+ * about the loss of the old primary, and may be minutes old.
+ */
 static bool is_unwanted(const struct resident_core *core)
 {
     return core->simulation.forbids && core->simulation.term != 0 &&
@@ -422,7 +459,10 @@ static void start_step(const struct turn *turn)
     struct resident_core *core = turn->core;
     const struct resident_filter *filter = &turn->event->filter;
 
-    /* So that the step reports the current reason. */
+    /*
+     * A filter that has failed is tried again, so that the step reports its
+     * current state, and not an old error.
+     */
     if (!filter->works && !filter->enforced)
         emit(turn, RESIDENT_TEST_FILTER, 0);
     check_expiry(turn);
@@ -464,7 +504,11 @@ static void plan_next_step(const struct turn *turn)
         want_later(turn, &core->step);
     else if (order->final)
         core->step.pause_ms = AGAIN_MS;
-    /* Its own changes of the record would start the next step while commits wait for the standby. */
+    /*
+     * The standby has just begun to follow. Its own changes of the record would
+     * start the next step at once, while commits are waiting for it to connect.
+     * So that step is put off.
+     */
     if (order->followed && !core->last_step.followed &&
         !core->last_step.ending && (core->facts & STEP_VACANT) == 0)
         core->step.due_ms = turn->now_ms + FOLLOW_MS;
@@ -510,7 +554,10 @@ static void on_tick(const struct turn *turn)
         start_due_job(turn);
 }
 
-/* A step tells the record whether it can rely on the filter. */
+/*
+ * If the renewal has changed the filter's state, start a step, which records
+ * whether the term can rely on the filter.
+ */
 static void on_renewed(const struct turn *turn)
 {
     const struct resident_filter *before = &turn->core->lease.filter;
@@ -524,13 +571,20 @@ static void on_renewed(const struct turn *turn)
     start_due_job(turn);
 }
 
-/* No standby can claim a term before the record relies on the filter, so the lease under which that is put
- * in place needs no step to verify it. */
+/*
+ * Puts a successor's filter in place, and admits clients at once. This first
+ * lease needs no step to verify it, because no standby can claim a term before
+ * the record relies on the filter.
+ */
 static void prepare_filter(const struct turn *turn)
 {
     struct resident_core *core = turn->core;
 
-    /* The old primary is about to release it. The first grant may precede the last voter's answer. */
+    /*
+     * After a refusal, keep asking: the old primary is about to release the
+     * lease. Ask again after a grant that is not `backed` too, because the last
+     * voter may not have answered yet.
+     */
     if (!turn->event->grant.held)
         core->last_step.prepares_until_ms = turn->now_ms + STEP_PREPARE_MS;
     if (turn->event->grant.backed && !turn->event->filter.enforced) {
@@ -575,8 +629,11 @@ static void on_order(const struct turn *turn)
                    : (enum cause)order.order);
     if (core->state != before)
         core->lease.due_ms = 0;
-    /* The lease is suspended. The next step releases the commits that wait for a lost standby, and could not
-     * begin during a request that no majority answers. */
+    /*
+     * The step has suspended the lease. The next step releases the commits that
+     * wait for a lost standby, so start it before the next request: it could
+     * not begin during one that no majority answers.
+     */
     if (before == RESIDENT_ACQUIRING && core->state == RESIDENT_PROBING &&
         order.final) {
         core->lease.due_ms = turn->now_ms + ORDER_MS;
@@ -619,11 +676,18 @@ static void on_assessment(const struct turn *turn)
     core->simulation = *next;
     if (is_unwanted(core))
         want_step(turn);
-    /* A change of a promotion score is no change of the configuration. */
+    /*
+     * This standby may be no candidate only for lack of a promotion score. A
+     * new score is no change of the configuration, and starts no assessment. So
+     * keep the pause between assessments short.
+     */
     if (core->state == RESIDENT_WATCHING && next->rank < 0)
         core->assessment.pause_ms =
             earlier(core->assessment.pause_ms, UNRANKED_MS);
-    /* "Not managed" may also be the result of a run that has failed. */
+    /*
+     * "Not managed" may also be the result of a simulation that has failed, so
+     * it is always asked again.
+     */
     if (core->assessment.pause_ms < DRIFT_MS || !next->managed)
         want_later(turn, &core->assessment);
     core->assessment.phase = RESIDENT_HAS_ANSWERED;
@@ -650,7 +714,11 @@ static void on_ending(const struct turn *turn)
     want_step(turn);
 }
 
-/* The primary has served until it gave up the lease, which was before a renewal was overdue. */
+/*
+ * The primary has announced that it released the lease. It served until then,
+ * which was at the latest when its next renewal became overdue. The history
+ * dates the failure by that time.
+ */
 static void on_vacancy(const struct turn *turn)
 {
     const uint64_t ms = turn->core->order.lease_ms;
@@ -681,8 +749,11 @@ static void on_drift(const struct turn *turn)
     job->due_ms = earlier(job->due_ms, turn->now_ms + DRIFT_MS);
 }
 
-/* A step that has only just begun ignores an interruption, so that is repeated. And only a tick shows
- * whether the node can serve. */
+/*
+ * A step that has only just begun ignores an interruption, so wake soon to
+ * repeat it. Also wake often while the node serves or is unfit, because only a
+ * tick shows a change of its fitness.
+ */
 static uint64_t longest_sleep_ms(const struct resident_core *core)
 {
     if (is_step_outdated(core))

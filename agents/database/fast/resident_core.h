@@ -85,7 +85,7 @@ struct resident_effects {
             RESIDENT_ANNOUNCE_VACANCY,
             RESIDENT_REMOVE_FILTER,
             RESIDENT_TEST_FILTER,  /* finds out whether it works again */
-            RESIDENT_READ_RECORD,  /* so that the group misses its leader */
+            RESIDENT_READ_RECORD,  /* so the group sees a lost leader */
             RESIDENT_HASTEN_PULSE, /* so that a claim need not wait for it */
             /* If these two cannot start, the answer is their end. */
             RESIDENT_START_STEP, /* value: enum step_fact */

@@ -44,7 +44,10 @@ static bool execute(const struct shared_command *command, int output)
     return pid > 0 && waitpid(pid, &status, 0) == pid && WIFEXITED(status);
 }
 
-/* On a full file system, the others run the command themselves. */
+/*
+ * If the file system is full, no output is stored, and the other processes run
+ * the command themselves.
+ */
 static void publish(int output, uint64_t began_ms, int dir, const char *name)
 {
     const off_t size = lseek(output, 0, SEEK_END);
@@ -86,7 +89,10 @@ int shared_command_run(const struct shared_command *command)
 
     snprintf(name, sizeof name, "%s.%s", command->name, command->argument);
     mkdir(command->dir, 0700);
-    /* The command inherits the lock, in case this process is killed. */
+    /*
+     * No O_CLOEXEC: the command inherits the lock, so that no second one starts
+     * beside it if this process is killed.
+     */
     dir = open(command->dir, O_RDONLY | O_DIRECTORY);
     if (dir < 0)
         return -1;

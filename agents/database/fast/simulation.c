@@ -91,7 +91,10 @@ static const struct candidate *find_own(const struct reading *reading)
     return own;
 }
 
-/* promoted-max=0 leaves the scores as they are. */
+/*
+ * A ban shows as a negative score. promoted-max=0 leaves the scores as they
+ * are, so it shows only in that Pacemaker plans no action (`idle`).
+ */
 static bool is_forbidden(const struct reading *reading, bool idle)
 {
     const struct candidate *own = find_own(reading);

@@ -16,8 +16,11 @@ struct simulation {
     bool maintained; /* Pacemaker runs, and has said that it is not */
     bool promotes;   /* any instance */
     bool complete;   /* the output has the state after the transition */
-    /* It promotes none, and leaves this one running, because it is configured so. A lost score does not
-     * count, nor does a promotion that has to wait. */
+    /*
+     * Pacemaker would promote no instance, and leave this one running, because
+     * it is configured so. A lost score does not count, nor does a promotion
+     * that has to wait.
+     */
     bool forbids;
     uint64_t
         term; /* for the caller: in which this node was the primary when it asked; or 0 */
