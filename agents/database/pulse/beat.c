@@ -20,7 +20,10 @@
 
 enum { TICK_MS = 100, BEAT_MS = 300, TEND_MS = 1000, PATIENT_LOOKS = 4 };
 
-/* A standby is probed in fewer beats: nobody waits for its fault, and a claim probes it again. */
+/*
+ * A standby is probed less often: no client waits for its fault to be found,
+ * and it is probed again when it claims the lease.
+ */
 enum { STANDBY_BEATS = 3, STANDBY_PROBES_PER_TIMEOUT = 10 };
 
 enum probe { SERVER, DISK, PROBES };
@@ -147,7 +150,10 @@ static void start_reactions(struct beat *beat)
     }
 }
 
-/* Without it, a failover would wait for this node's next monitor. */
+/*
+ * Restarts a hotwarm-lease that has died. Otherwise a failover would wait for
+ * this node's next monitor.
+ */
 static void revive_lease(struct beat *beat)
 {
     if (ocf_now_ms() < beat->revived_ms + TEND_MS || beat->server.pid == 0 ||
@@ -229,7 +235,10 @@ static void ask_all(struct beat *beat)
     }
 }
 
-/* The first look has nothing to compare with. */
+/*
+ * The first look after a question only takes a sample. Progress counts from the
+ * second one.
+ */
 static void watch_progress(struct beat *beat, enum probe probe)
 {
     struct worker *worker = &beat->workers[probe];

@@ -137,7 +137,10 @@ void disk_probe_run(struct disk_probe *probe, const struct ocf *ocf)
     as_user_end(&user);
 }
 
-/* The kernel counts a write that has failed as completed. */
+/*
+ * The kernel counts a write that has failed as completed, so a disk that has
+ * returned an error makes no progress.
+ */
 bool disk_probe_progresses(struct disk_probe *probe)
 {
     const struct probed_disk *disk = &probe->disks[probe->current];

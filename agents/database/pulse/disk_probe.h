@@ -37,8 +37,11 @@ struct disk_probe {
 /* Returns when all have answered. */
 void disk_probe_run(struct disk_probe *probe, const struct ocf *ocf);
 
-/* While that waits: whether the block device has completed any write since the last look. It reads
- * only /sys. False for a file system that has no such device of its own, as NFS. */
+/*
+ * For another process, while disk_probe_run waits: whether the block device has
+ * completed any write since the last look. It reads only /sys. False for a file
+ * system that has no such device of its own, as NFS.
+ */
 bool disk_probe_progresses(struct disk_probe *probe);
 
 #endif

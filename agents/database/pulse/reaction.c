@@ -84,7 +84,11 @@ void reaction_note(struct ocf *ocf)
 struct episode {
     struct action action;
     struct remedy_facts facts;
-    /* A shared fault does not end on all nodes at once. */
+    /*
+     * A node counts as noted for a while after its note has ended. A shared
+     * fault does not end on all nodes at once, and the first to recover must
+     * not look like a reason to fail over.
+     */
     uint64_t noted_until_ms[RECORD_NODES];
     uint64_t permit_ms;   /* until when `refusal` holds */
     const char *refusal;  /* of a failover; NULL: it is allowed */
@@ -93,7 +97,11 @@ struct episode {
     bool moving;
 };
 
-/* That another node has no note means nothing while this one's has not arrived. */
+/*
+ * False until this node's own note is in the group. Before that, the notes of
+ * other nodes with the same fault may not have arrived either, and those nodes
+ * would look well.
+ */
 static bool read_group(struct episode *episode)
 {
     struct action *action = &episode->action;
@@ -111,7 +119,11 @@ static bool read_group(struct episode *episode)
         if (pulse_is_noted(&action->store, node))
             episode->noted_until_ms[i] = ocf_now_ms() + JUDGEMENT_RECOVERY_MS;
         facts->noted[i] = ocf_now_ms() < episode->noted_until_ms[i];
-        /* Corosync takes seconds to notice a cut, and a server that is killed cannot recover. */
+        /*
+         * Do not count on a standby whose voter is silent, even if it is still
+         * online: Corosync takes seconds to notice a cut. If the server here
+         * were killed for that standby, no node would serve.
+         */
         if (!action->failover.is_online(action, node) ||
             (facts->pulse.fault != PULSE_LINK && !facts->noted[i] &&
              action->failover.falters(action, node)))
@@ -157,7 +169,10 @@ const char *reaction_find_refusal(struct action *action)
     return simulation.promotes ? NULL : "Pacemaker would promote no other node";
 }
 
-/* The facts are old when Pacemaker has answered, so the next round acts on its answer. */
+/*
+ * Asking Pacemaker takes so long that the facts are out of date afterwards. So
+ * this only stores the answer, and the next round acts on it with new facts.
+ */
 static bool begin_failover(struct episode *episode)
 {
     struct action *action = &episode->action;
@@ -195,7 +210,11 @@ static void apply(struct episode *episode, enum remedy remedy)
 
         if (!sheet.view.unfit)
             return;
-        /* The note of the stall ends with the server. */
+        /*
+         * Date the failure in the history now. The note of the stall ends when
+         * the server is killed, and the outage would seem to begin with the
+         * kill.
+         */
         if (remedy == REMEDY_FAIL)
             events_note_primary(&episode->action, FAILOVER_FAILED);
         program_abandon(ocf);
@@ -208,7 +227,11 @@ static void apply(struct episode *episode, enum remedy remedy)
         role_tell(ocf, ROLE_LOST);
 }
 
-/* If the takeover does not succeed, a monitor has to time out. */
+/*
+ * Ends this node's hanging monitor, so that Pacemaker can restart the server
+ * that a takeover waits for. It does so only for TAKEOVER_MS: if the takeover
+ * does not succeed, a monitor has to time out.
+ */
 static void free_pacemaker(struct episode *episode)
 {
     if (!remedy_delays_restart(&episode->facts))

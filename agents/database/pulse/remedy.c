@@ -67,8 +67,12 @@ static bool is_replaced(const struct remedy_facts *facts)
            record_is_primary(record, record->primary);
 }
 
-/* A standby that is behind withholds its own score (fitness.h), so no score is left to it. But it
- * may be behind only because its primary hangs. */
+/*
+ * A standby withholds its score only for a ready one. One that is behind
+ * withholds its own (fitness.h), so no node would have a score left. But a
+ * primary that hangs does fail over to such a standby, which may be behind only
+ * because of the hang.
+ */
 enum remedy remedy_choose(const struct remedy_facts *facts)
 {
     const struct record *record = &facts->record;

@@ -36,8 +36,11 @@ struct remedy_facts {
 
 enum remedy remedy_choose(const struct remedy_facts *facts);
 
-/* Whether this node's server hangs while the end of a term waits for another one that has died.
- * Pacemaker restarts that only after this node's monitor. */
+/*
+ * Whether this node's server hangs while the end of a term waits for the report
+ * of another node, whose server has died. Pacemaker restarts that server only
+ * after this node's monitor has ended.
+ */
 bool remedy_delays_restart(const struct remedy_facts *facts);
 
 #endif

@@ -42,7 +42,11 @@ static bool is_stopped(pid_t pid)
     return state == 'T' || state == 't';
 }
 
-/* A server that forks handles SIGCHLD in the loop that accepts clients, and finds nothing to do. */
+/*
+ * Checks the main loop of a server that forks, without a login. That loop
+ * accepts clients and also handles SIGCHLD, for which it finds nothing to do.
+ * So the signal stays pending only while the loop hangs.
+ */
 static void nudge(pid_t pid)
 {
     const uint64_t bit = UINT64_C(1) << (SIGCHLD - 1);
@@ -67,8 +71,11 @@ static void greet(struct server_probe *probe, const struct ocf *ocf)
     probe->greeted_ms = ocf_now_ms();
 }
 
-/* Logins that hang are noticed this much later. A standby has to know of a stall that it shares with
- * the primary before that is unfit. */
+/*
+ * The pause between two logins. A login that hangs is noticed that much later,
+ * so the pause must be short enough that a standby knows of a stall that it
+ * shares with the primary before the primary is unfit.
+ */
 static uint64_t pause_ms(const struct ocf *ocf)
 {
     const uint64_t timeout_ms = (uint64_t)ocf_number(ocf, DATABASE_STALL);
@@ -98,7 +105,10 @@ bool server_probe_run(struct server_probe *probe, const struct ocf *ocf,
     const struct database_kind *kind = ocf_kind(ocf);
     bool greets = full || probe->greeted_ms == 0 || is_due(probe, ocf);
 
-    /* With a full listen queue, a stopped server would seem to refuse. */
+    /*
+     * Wait while the process is stopped. With a full listen queue it would seem
+     * to refuse the connection, which counts as an answer.
+     */
     while (is_stopped(probe->pid))
         poll(NULL, 0, PAUSE_MS);
     if (greets)
@@ -116,7 +126,10 @@ static bool is_working(struct server_probe *probe)
 
     if (is_stopped(probe->pid))
         return false;
-    /* A long command, which may also be one that sleeps. */
+    /*
+     * The main process is at work if it runs a long command, even one that
+     * sleeps.
+     */
     runfile_head(text, sizeof text, "/proc/%d/wchan", (int)probe->pid);
     if (state_of_process(probe->pid) == 'R' ||
         strstr(text, "nanosleep") != NULL)

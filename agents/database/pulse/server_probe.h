@@ -9,8 +9,8 @@ struct server_probe {
     pid_t pid;
     uint64_t greeted_ms; /* when the last connection was made */
     bool refused;        /* that connection */
-    uint64_t
-        bytes;   /* that the process had moved which last waited for a disk */
+    /* The I/O counters of the process that last waited for a disk. */
+    uint64_t bytes;
     bool worked; /* at the last look */
 };
 
@@ -19,8 +19,10 @@ struct server_probe {
 bool server_probe_run(struct server_probe *probe, const struct ocf *ocf,
                       bool full);
 
-/* While that waits in another process: whether the server was at work at this look and the one
- * before. It reads only /proc. */
+/*
+ * For another process, while server_probe_run waits: whether the server was at
+ * work at this look and the one before. It reads only /proc.
+ */
 bool server_probe_progresses(struct server_probe *probe);
 
 #endif
