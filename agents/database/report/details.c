@@ -137,7 +137,10 @@ static void add_routing_failure(struct details *details)
                         : run_dir_read_note(details->ocf, LINK_FAILURE, check));
 }
 
-/* Pacemaker lists such an address as started on all nodes, whether or not one has it. */
+/*
+ * Reports which of the following addresses this node really has. Pacemaker
+ * lists such an address as started on all nodes, whether or not one has it.
+ */
 static void add_addresses(struct details *details)
 {
     struct buf present = {0};
@@ -228,7 +231,10 @@ void details_publish(struct details *details, const struct failover *failover,
                    lags->list[i].transactions, lags->list[i].ms);
     store->deadline_ms =
         budget_soon_ms(details->ocf, BUDGET_PUBLISH, DETAILS_WAIT_MS);
-    /* A query that stalls can stay in the server, so a failed attempt counts too. */
+    /*
+     * A failed attempt to read the settings counts too. A query that stalls can
+     * stay in the server, and each monitor would add another one.
+     */
     if (details->settings != NULL &&
         (settings.running == NULL || write_settings(store, details)))
         settings_ms = now_ms;

@@ -18,9 +18,10 @@ enum list { DEFECTS, TRAITS, LACKS, LISTS };
 static const char *const list_names[LISTS] = {"found", "trait", "lacks"};
 
 struct result {
-    bool known;          /* it has been checked at some time */
-    uint64_t next_ms;    /* when it is due */
-    uint64_t pending_ms; /* since when it has been due in vain; or 0 */
+    bool known;       /* it has been checked at some time */
+    uint64_t next_ms; /* when it is due */
+    /* Since when it has been due without getting a result; or 0. */
+    uint64_t pending_ms;
     uint64_t stamp;
     uint64_t facts; /* a digest of the primary's */
     struct buf lists[LISTS];
@@ -186,7 +187,10 @@ const char *inspection_fact(const struct inspection *inspection,
     return at;
 }
 
-/* Nodes compare their traits, so every release must cut those alike. */
+/*
+ * A trait that is too long is simply cut off. Nodes of different releases
+ * compare their traits, so every release must cut them alike.
+ */
 __attribute__((format(printf, 3, 0))) static void add_line(
     struct result *result, enum list which, const char *format, va_list values)
 {

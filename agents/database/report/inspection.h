@@ -56,10 +56,16 @@ bool inspection_is_due(struct inspection *inspection, enum precondition row);
 void inspection_watch(struct inspection *inspection, enum precondition row,
                       uint64_t stamp);
 
-/* Discards the results of earlier monitors. The next two imply it. The row need not be due. */
+/*
+ * Discards the row's results from earlier monitors. inspection_fail and
+ * inspection_trait imply it. The row need not be due.
+ */
 void inspection_checked(struct inspection *inspection, enum precondition row);
 
-/* In place of that, for a check that cannot decide now: the last result stays for another period. */
+/*
+ * In place of inspection_checked, for a check that cannot decide now: the last
+ * result stays for another period.
+ */
 void inspection_keep(struct inspection *inspection, enum precondition row);
 
 /* One of the primary's facts, from 0, without the prefix. It ends with its line. NULL: no more. */
@@ -71,7 +77,10 @@ void inspection_fail(struct inspection *inspection, enum precondition row,
                      const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* The same after the row's own check, which may have been left out. The row keeps its results, and becomes due. */
+/*
+ * Adds a defect after the row's own check, which may not have run in this
+ * monitor. The row keeps its results, and becomes due.
+ */
 void inspection_add(struct inspection *inspection, enum precondition row,
                     const char *format, ...)
     __attribute__((format(printf, 3, 4)));
@@ -109,8 +118,11 @@ struct inspection *inspection_begin(const struct inspection_occasion *occasion,
 /* `complete`: as the driver's `inspect` has returned. */
 void inspection_conclude(struct inspection *inspection, bool complete);
 
-/* What the first appends on the primary, the second takes on a standby. Without a comparison, the
- * last one stays. */
+/*
+ * The primary appends its traits with the first function, and a standby passes
+ * that text to the second. If a monitor makes no comparison, the result of the
+ * last one stays.
+ */
 void inspection_print_traits(struct inspection *inspection, struct buf *text);
 void inspection_compare(struct inspection *inspection, const char *theirs);
 

@@ -86,7 +86,10 @@ static void check_dates(struct inspection *inspection, const char *path,
                         date);
 }
 
-/* Debian's make-ssl-cert declares it to be no authority, and makes it last 3650 days. */
+/*
+ * Whether this is Debian's generated certificate. make-ssl-cert declares it to
+ * be no authority, and makes it last 3650 days.
+ */
 static bool is_snakeoil(X509 *certificate)
 {
     int days = 0, seconds;
@@ -111,8 +114,12 @@ static void note_fingerprint(struct inspection *inspection,
                      digest[0], digest[1], digest[2], digest[3]);
 }
 
-/* Debian and MySQL make a certificate for each node, which hardly any client verifies, so those
- * count as alike. An authority's intermediate certificates differ in their common names. */
+/*
+ * Debian and MySQL generate a certificate for each node, which hardly any
+ * client verifies, so all those count as alike. Other issuers are compared by
+ * their organization where possible, because an authority's intermediate
+ * certificates differ in their common names.
+ */
 static void note_issuer(struct inspection *inspection, X509 *certificate)
 {
     X509_NAME *issuer = library.X509_get_issuer_name(certificate);

@@ -14,10 +14,15 @@
 #include "lib/newer_calls.h"
 
 enum {
-    KEPT_S = 600,      /* a process may load a library from another directory */
-    FIRST_USER = 1000, /* people can give a process any name */
+    KEPT_S = 600, /* a process may load a library from another directory */
+    /*
+     * Processes of ordinary users are skipped, because people can give a
+     * process any name.
+     */
+    FIRST_USER = 1000,
     LAST_USER = 60000,
-    WAIT_MS = 100, /* then the next monitor reports it */
+    /* If the scan takes longer, the next monitor reports its result. */
+    WAIT_MS = 100,
     NAMES_BYTES = 300,
     PROC_BYTES = 64
 };
@@ -207,7 +212,10 @@ static void renew(const char *path, int server)
     buf_free(&result);
 }
 
-/* A directory, or a process's mappings, can block for as long as a disk does. */
+/*
+ * The scan runs in a child, because reading a directory, or a process's
+ * mappings, blocks for as long as a disk stalls.
+ */
 static void renew_in_child(const struct ocf *ocf, const char *path, int server)
 {
     pid_t child = fork();

@@ -22,7 +22,10 @@ void pulse_tend(const struct ocf *ocf);
 /* Does not wait, and uses no parameter. Without a recent judgement, the node is well. */
 struct pulse_view pulse_look(const struct ocf *ocf);
 
-/* An action has just logged in, which spares the pulse a login; when that last happened, or 0. */
+/*
+ * An action notes each of its logins, which spares the pulse one of its own.
+ * The second function returns the time of the last, or 0.
+ */
 void pulse_note_login(const struct ocf *ocf);
 uint64_t pulse_last_login_ms(const struct ocf *ocf);
 

@@ -188,7 +188,10 @@ void settings_select_as_primary(const char *report, struct buf *text)
     }
 }
 
-/* Without a key, a digest would let a reader try passwords. */
+/*
+ * The digest is keyed, because a reader could otherwise test guessed passwords
+ * against it. Without a key, none is printed.
+ */
 static void print_hidden(const struct setting *setting, const char *key,
                          struct buf *text)
 {
@@ -237,7 +240,10 @@ void settings_note_applied(const struct ocf *ocf, const char *name)
     smallfile_append(run_dir_of(ocf), started_file, line);
 }
 
-/* Such a setting counts as if the server had started with it. */
+/*
+ * Copies `started` to `text`. A setting that is marked as applied gets the hash
+ * of its present value, as if the server had started with it.
+ */
 static void take_applied(struct settings *settings, const char *started,
                          struct buf *text)
 {
