@@ -54,8 +54,11 @@ void http_check_resign(const struct ocf *ocf)
         run_dir_note(ocf, HTTP_CHECK_ROLE, "%d closed", pid);
 }
 
-/* Readers can go elsewhere at once. A balancer may end the primary's sessions, so that has all of
- * stall_timeout. */
+/*
+ * A standby that stalls is down at once, because readers can go elsewhere. A
+ * primary is down only after the whole stall_timeout, because a balancer may
+ * then end its sessions.
+ */
 enum http_role http_check_role(const struct ocf *ocf)
 {
     struct pulse_view pulse = pulse_look(ocf);
@@ -76,8 +79,11 @@ enum http_role http_check_role(const struct ocf *ocf)
 
 /* --- the process --- */
 
-/* Of nosync, it keeps only whether this node is named. A restart closes the port for a moment, so a
- * change for another node must not cause one. */
+/*
+ * Of nosync, the identity has only whether this node is named. A restart of the
+ * process closes the port for a moment, so a change for another node must not
+ * cause one.
+ */
 static const char *identity(const struct ocf *ocf,
                             char text[PROCESS_IDENTITY_BYTES])
 {

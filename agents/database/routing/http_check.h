@@ -28,7 +28,10 @@ void http_check_tend(const struct ocf *ocf);
 
 enum http_role http_check_role(const struct ocf *ocf);
 
-/* Whether the last action had the release of this process, and the parameters that it uses. */
+/*
+ * Whether the last action ran the same release as this process, with the same
+ * values of the parameters that the process uses.
+ */
 bool http_check_is_current(const struct ocf *ocf);
 
 #endif

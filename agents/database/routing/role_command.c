@@ -49,7 +49,10 @@ static bool is_wanted(const struct ocf *ocf, const struct call *call)
            (now.term == call->term || !is_primary(call));
 }
 
-/* It differs for another command, which is therefore called too. */
+/*
+ * The text that notes a call as done. It includes a hash of the command, so
+ * that a changed command is called again for the same role.
+ */
 static const char *receipt(const struct ocf *ocf, const struct call *call,
                            char text[RUN_DIR_NOTE_BYTES])
 {
@@ -117,7 +120,11 @@ void role_command_tend(const struct ocf *ocf)
 
 /* --- in its own process --- */
 
-/* Clients wait for the call for `primary`, and a late one would lead them astray. */
+/*
+ * Whether the running call must be killed. A call for `primary` that ends late
+ * would send clients to the wrong node. Any other call must not delay one for
+ * `primary`, for which clients are waiting.
+ */
 static bool is_superseded(const struct ocf *ocf, const struct call *call)
 {
     struct call now = read_wanted(ocf);
@@ -125,7 +132,10 @@ static bool is_superseded(const struct ocf *ocf, const struct call *call)
     return (is_primary(call) || is_primary(&now)) && !is_wanted(ocf, call);
 }
 
-/* A node that is cut off still has the role in its run directory. */
+/*
+ * Asks the record whether this node is the primary. The run directory is no
+ * proof: a node that is cut off still has the role there.
+ */
 static bool is_confirmed(const struct ocf *ocf, const struct call *call,
                          const char *self)
 {
@@ -225,8 +235,11 @@ static void call_once(const struct ocf *ocf, const struct call *call,
     }
 }
 
-/* A process that finds the lock taken relies on the holder's last look, which therefore follows
- * the release. */
+/*
+ * A process that finds the lock taken exits, and relies on the holder to notice
+ * the new role. So the holder looks at the wanted role once more after it has
+ * released the lock. If it looked before, a change in between would be lost.
+ */
 int role_command_run(struct ocf *ocf)
 {
     const char *self = getenv("OCF_RESKEY_CRM_meta_on_node");

@@ -18,7 +18,10 @@
 /* Only if there is a command. `term` is a site_term_name; a new one is a change only for a primary. */
 void role_command_note(const struct ocf *ocf, bool primary, uint64_t term);
 
-/* A primary becomes a standby; any role becomes `stopped`. Neither uses a parameter. */
+/*
+ * The first turns the role `primary` into `standby`, and the second turns any
+ * role into `stopped`. Neither uses a parameter.
+ */
 void role_command_resign(const struct ocf *ocf);
 void role_command_stop(const struct ocf *ocf);
 
