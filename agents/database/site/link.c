@@ -55,7 +55,7 @@ bool link_password(const struct ocf *ocf, char *text, size_t size)
     return made;
 }
 
-/* Others can read this digest, so it is short. */
+/* Others can read this digest, so it is too short to identify the secret. */
 bool link_secret_identify(const struct ocf *ocf,
                           char id[CLUSTER_SECRET_ID_BYTES])
 {
@@ -132,7 +132,10 @@ static int ask(const struct ocf *ocf, uint8_t service, const char *question,
     snprintf(address.sun_path, sizeof address.sun_path, "%.107s",
              run_dir_path(ocf, LINK_SOCKET, path));
     if (connect(fd, (struct sockaddr *)&address, sizeof address) == 0) {
-        /* It fits into the socket's buffer. A refusal may have come already. */
+        /*
+         * The question fits into the socket's buffer. Errors are ignored here:
+         * hotwarm-link may have refused already, and its answer says why.
+         */
         send(fd, &service, 1, MSG_NOSIGNAL);
         send(fd, question, strlen(question) + 1, MSG_NOSIGNAL);
         error = await_answer(fd, answer, size, until_ms, why);

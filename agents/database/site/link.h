@@ -29,7 +29,10 @@ bool link_is_set(const struct ocf *ocf);
 /* Of site_standby. */
 #define LINK_NEEDS_NODES "needs site_nodes, the nodes of the active site"
 
-/* For ocf_agent.clash. Only validate-all refuses that. */
+/*
+ * For ocf_agent.clash. Only validate-all refuses a site parameter that lacks
+ * the one it needs.
+ */
 const char *link_clash(const struct ocf *ocf, size_t *param);
 
 /* A password that both sites know, as cluster_secret makes it. False: the secret's file is bad, and

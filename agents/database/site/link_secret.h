@@ -4,7 +4,10 @@
 
 #include "lib/secret.h"
 
-/* Whoever records a handshake can try secrets without asking anybody. */
+/*
+ * The secret must be long, because whoever records a handshake can try secrets
+ * offline.
+ */
 enum { LINK_SECRET_MIN = 32 };
 
 /* As lib/secret.h reads a password. False: `why` names the file and the fault. */

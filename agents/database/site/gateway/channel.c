@@ -89,8 +89,11 @@ static void set_option(int fd, int level, int name, int value)
     setsockopt(fd, level, name, &value, sizeof value);
 }
 
-/* Keepalive covers only an idle connection. TCP_USER_TIMEOUT would also end one whose reader
- * pauses, as a copy to a slow disk does. */
+/*
+ * Keepalive finds a lost peer only on an idle connection. TCP_USER_TIMEOUT is
+ * not used, because it would also end a connection whose reader merely pauses,
+ * as a copy to a slow disk does.
+ */
 bool channel_is_lost(const SSL *channel)
 {
     struct tcp_info info;
@@ -187,7 +190,10 @@ static int shake_hands(SSL *channel, int fd, int (*step)(SSL *))
     while (result != 1 &&
            BIO_number_read(SSL_get_rbio(channel)) < HANDSHAKE_BYTES &&
            await(channel, result, until_ms));
-    /* A handshake with a pre-shared key counts as a resumption. */
+    /*
+     * OpenSSL counts a handshake with a pre-shared key as a resumption. Any
+     * other handshake has not proved that the peer has the key.
+     */
     if (result == 1)
         return SSL_session_reused(channel) ? 0 : EPROTO;
     if (SSL_get_shutdown(channel) & SSL_RECEIVED_SHUTDOWN)
@@ -294,7 +300,10 @@ static bool wait_for(struct flow *flow, int fd, short events)
     return events != 0;
 }
 
-/* After the local end, the peer closes first: a reset would discard what is still on its way. */
+/*
+ * When the local end has closed, wait until the peer closes too. Closing first
+ * could cause a reset, which would discard what is still on its way.
+ */
 static bool step_out(struct flow *flow, SSL *channel, int fd)
 {
     int result;

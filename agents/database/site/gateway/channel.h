@@ -46,7 +46,10 @@ int channel_get(SSL *channel, void *bytes, int size, uint64_t until_ms);
 
 bool channel_is_lost(const SSL *channel);
 
-/* Of one that has carried nothing yet. */
+/*
+ * For a channel that has carried nothing yet: whether the peer still has it
+ * open.
+ */
 bool channel_is_open(const SSL *channel);
 
 /* Copies both ways, until one side has closed and all that it sent is delivered, the peer is

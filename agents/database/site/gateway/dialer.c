@@ -43,7 +43,10 @@ static bool await_change(struct dialer *dialer, uint64_t until_ms)
                                   CLOCK_MONOTONIC, &until) == 0;
 }
 
-/* If none is connected: one whose error says more than that it is down. */
+/*
+ * The peer with the highest rank. If none is connected, it prefers one that has
+ * rejected the key, because that error tells more than that a node is down.
+ */
 static struct peer *best_peer(struct dialer *dialer)
 {
     struct peer *best = dialer->peers;
@@ -180,7 +183,7 @@ struct dialer *dialer_start(SSL_CTX *context, const char *const *hosts,
 
     *dialer = (struct dialer){.context = context,
                               .port = port,
-                              /* Above those of an earlier process. */
+                              /* Above the tenures of any earlier process. */
                               .tenure = now_ms() * 1000,
                               .mutex = PTHREAD_MUTEX_INITIALIZER,
                               .changed = PTHREAD_COND_INITIALIZER};

@@ -57,7 +57,10 @@ static void unlist(const struct connection *connection)
     all->stranger_count = kept;
 }
 
-/* In the order of their arrival, which is not that in which their threads run. */
+/*
+ * Called by the accepting thread, so that the list has the order of arrival.
+ * The connections' own threads may run in any order.
+ */
 static void note_stranger(struct connection *connection)
 {
     struct connections *all = connection->all;
@@ -202,8 +205,11 @@ static uint32_t ipv4_of(const union address *address)
                : 0;
 }
 
-/* A socket that its process has closed seems to be root's. If there is none at all, the kernel
- * answers with one that listens at that port. */
+/*
+ * Two answers name no real owner. A socket that its process has closed has no
+ * inode, and seems to be root's. And if the socket does not exist at all, the
+ * kernel answers with one that listens at that port.
+ */
 static void take_owner(const struct nlmsghdr *message, void *owner)
 {
     const struct inet_diag_msg *socket = mnl_nlmsg_get_payload(message);

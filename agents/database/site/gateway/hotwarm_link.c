@@ -96,7 +96,9 @@ static int listen_at(const char *address, const char *port, int *fd)
                                            : EINVAL;
 }
 
-/* A predecessor may still have the port. */
+/*
+ * Tries for a while, because the previous hotwarm-link may still have the port.
+ */
 static int open_port(const char *port)
 {
     const uint64_t until_ms = now_ms() + REBIND_MS;
