@@ -26,7 +26,7 @@ enum { PAUSE_MS = 100, HOLD_MS = 60000, GROUP_MS = 5000, LOCK_MS = 5000 };
 
 /* --- within Pacemaker's actions --- */
 
-/* After a boot, nothing else has made it. */
+/* After a boot, no start has created the run directory. */
 static void make_run_dir(const struct ocf *ocf)
 {
     char why[OCF_REASON_MAX];
@@ -97,7 +97,10 @@ static void continue_order(struct ocf *ocf)
     handback_node_end(&node);
 }
 
-/* Pacemaker only probes, unless somebody ends the maintenance. */
+/*
+ * The resource is in maintenance mode during an order, so Pacemaker only
+ * probes. The other actions come if somebody ends the maintenance.
+ */
 int handback_stand_by(struct ocf *ocf)
 {
     const char *name = ocf_action_name(ocf);
@@ -133,7 +136,10 @@ static bool read_record(struct action *action, struct record *record)
     return record_store_group.read(&action->store, record) == 0;
 }
 
-/* With the turn, no step of this node can change the answer. */
+/*
+ * Takes the turn first, so that no step of this node can change the primary
+ * after the record was read.
+ */
 static int confirm_primary(struct handback_node *node)
 {
     const struct ocf *ocf = node->action.ocf;
@@ -198,7 +204,10 @@ static const char *carry_out(struct handback_node *node)
     return primary && handback_node_is_untouched(node) ? "declined" : "failed";
 }
 
-/* After a boot, the probe comes before the start of the replica group. */
+/*
+ * Waits for the replica group first, because after a boot the probe comes
+ * before the group's start.
+ */
 static int work(struct handback_node *node)
 {
     const struct ocf *ocf = node->action.ocf;
@@ -233,7 +242,10 @@ static int check(struct handback_node *node)
 
 /* --- without a cluster --- */
 
-/* Whether it takes writes cannot be known, because the agent's accounts may be gone there. */
+/*
+ * Any server on another node's port counts. Whether it takes writes cannot be
+ * asked, because the agent's accounts may be gone there.
+ */
 static bool find_other_server(const struct action *action)
 {
     const struct nodes *links = &action->database.links;
@@ -281,7 +293,10 @@ static int work_alone(struct handback_node *node)
     const struct ocf *ocf = node->action.ocf;
     int code;
 
-    /* It goes on if the tool is interrupted. */
+    /*
+     * The hand-back must go on if the tool, which reads this output, is
+     * interrupted.
+     */
     signal(SIGPIPE, SIG_IGN);
     make_run_dir(ocf);
     if (!run_dir_lock(ocf, LOCK, ocf_now_ms() + LOCK_MS))

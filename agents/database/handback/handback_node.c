@@ -141,7 +141,10 @@ static const char *progress_of(const struct handback_node *node,
     return line;
 }
 
-/* Orders without a cluster are all alike, so the file may be that of an abandoned one. */
+/*
+ * Without a cluster, an existing hotwarm.leave is ignored. Such orders are all
+ * alike, so the file may be that of an abandoned one.
+ */
 bool handback_node_is_untouched(const struct handback_node *node)
 {
     char found[LINE_BYTES], own[LINE_BYTES];
@@ -232,7 +235,7 @@ static int isolate(struct handback_node *node)
         node->action.failover.driver_context);
 }
 
-/* No record will know this term. */
+/* Any number will do for the term, because no record will know it. */
 static int promote(struct handback_node *node)
 {
     const struct driver *driver = node->action.kind->driver;
@@ -242,7 +245,10 @@ static int promote(struct handback_node *node)
     return rc != 0 ? rc : driver->promote(context, 1);
 }
 
-/* One that has restarted may lack writes. Only a failover can find that out. */
+/*
+ * The primary must still be writable. One that has restarted may lack writes,
+ * which only a failover can find out.
+ */
 static int require_primary(struct action *action)
 {
     struct driver_status status = {.writable = false};
@@ -264,7 +270,10 @@ static bool needs_start(const struct action *action)
             !action->kind->greet(action->ocf, ocf_now_ms() + GREET_MS));
 }
 
-/* A standby's demotion applies all that it has acknowledged. */
+/*
+ * A standby is demoted first, which makes it apply all writes that it has
+ * acknowledged.
+ */
 static int take_role(struct handback_node *node)
 {
     struct action *action = &node->action;
@@ -302,7 +311,10 @@ void handback_node_hold(const struct ocf *ocf)
     gate_remove(ocf);
 }
 
-/* A driver's script locks the directory. It outlives a killed worker, and may run a server. */
+/*
+ * A driver's script locks the data directory. Such a script outlives a worker
+ * that is killed, and may be running a server, so wait for it.
+ */
 static int require_unlocked(struct handback_node *node)
 {
     struct as_user user;

@@ -87,7 +87,10 @@ int handback_service_start(const struct ocf *ocf,
     if (!systemctl(ocf, "enable", at_boot, -1))
         return OCF_FAIL(ocf, 1, "this has failed: systemctl enable %s",
                         at_boot);
-    /* An active umbrella passes a stop on. It must not start other servers now. */
+    /*
+     * Start the umbrella unit too, because only an active one passes a stop on.
+     * Ignore its dependencies, so that it starts no other server.
+     */
     if (at_boot != unit)
         systemctl(ocf, "start --job-mode=ignore-dependencies", at_boot, -1);
     return 0;
