@@ -43,7 +43,10 @@ void cluster_secret_improvise(void)
     improvises = access(paths_corosync_key(), R_OK) != 0;
 }
 
-/* The end of crypt's SHA-512 over the key, which tells nothing of it. */
+/*
+ * The secret is the end of crypt's SHA-512 over the key, so it reveals nothing
+ * of the key.
+ */
 bool cluster_secret(char *text, size_t size)
 {
     unsigned char key[KEY_BYTES];

@@ -20,7 +20,10 @@ enum { CLUSTER_SECRET_ID_BYTES = 64 };
  * False: the key is missing or too short, as while it is being replaced. */
 bool cluster_secret_identify(char id[CLUSTER_SECRET_ID_BYTES]);
 
-/* For a server that no other node will reach: without a key, this process gets random secrets. */
+/*
+ * For a server that no other node will reach: if Corosync's key is missing,
+ * cluster_secret returns random secrets in this process.
+ */
 void cluster_secret_improvise(void);
 
 /* The last field of crypt(3), cut to fit. False, and "": it failed, or `phrase` is empty. */

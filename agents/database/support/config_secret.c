@@ -9,7 +9,7 @@ static const char NAMES[] =
     "*@(pass|password|passwd*|passphrase*|pwd|auth|secret*|token|salt|"
     "filekey|[._-]key|[._-]pin)";
 
-/* A path, and a flag. */
+/* Names that match NAMES, but hold no secret: the path of a key, and a flag. */
 static const char HARMLESS[] = "@(*ssl[_-]key|secure[_-]auth)";
 
 static bool matches(const char *pattern, const char *text)

@@ -105,7 +105,11 @@ static void add_line(const struct job *job, struct buf *text)
     buf_printf(text, "%c\n", quote);
 }
 
-/* The number of lines up to the last one that stays, and might set the name. */
+/*
+ * A rival is an include, or the same setting under another heading that the
+ * server reads. The edit leaves it in place, and it would override an earlier
+ * line. Returns the number of lines up to the last rival.
+ */
 static size_t count_rivals(struct job *job, const struct argv *lines)
 {
     const struct config_driver *driver = job->driver;
@@ -305,8 +309,11 @@ static void check_setting(struct job *job, bool changed)
     }
 }
 
-/* The server may know a setting by other names too. So it must read the same values as if the new lines
- * were the last ones. */
+/*
+ * A later line may set the same setting under another name, and would override
+ * the new line. So the server must read the same values as it does with the new
+ * lines repeated at the end.
+ */
 static int try_values(struct job *job, const char *path, const char *text)
 {
     const struct config_driver *driver = job->driver;
@@ -392,7 +399,11 @@ static int keep(struct job *job)
                                       paths_state_dir(), strerror(rc));
 }
 
-/* Returns the saved text, and edits it. NULL: the file is neither of the two. */
+/*
+ * Returns the text that config-keep has saved, and leaves its edited form in
+ * `edited`. NULL: nothing was saved for this ID, or the file is now neither of
+ * the two, so somebody else has changed it.
+ */
 static const char *recall(struct job *job)
 {
     const char *now = buf_text(&job->file.text);
@@ -537,7 +548,10 @@ int config_step_run(const struct order_call *call,
 
     snprintf(job.kept_name, sizeof job.kept_name, "%s.config",
              ocf_instance(call->ocf));
-    /* Checks run beside other commands. Without a run directory, there is no server to check. */
+    /*
+     * A check may run beside another command, so steps take a lock. Without a
+     * run directory there is no lock, but also no server to check.
+     */
     if (smallfile_exists(run_dir_of(call->ocf), ".") &&
         !run_dir_lock(call->ocf, "config.lock", ocf_deadline_ms(call->ocf)))
         return ORDER_STEP_FAIL("another hotwarm config does not end");

@@ -38,7 +38,10 @@ void copy_attempts_complete(const struct ocf *ocf);
  * count: a standby may seem to replicate for a moment before its source refuses it. */
 void copy_attempts_note_sound(const struct ocf *ocf);
 
-/* What has just ended was no copy, but a step towards one. */
+/*
+ * Ends the count, because what has just ended was no copy, but a step towards
+ * one.
+ */
 void copy_attempts_forget(const struct ocf *ocf);
 
 /* How many have failed, and the cause of the last. 0 also while the newest copy is complete. */

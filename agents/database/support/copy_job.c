@@ -43,7 +43,10 @@ static int receive(const struct database *database, const struct copy_job *job)
                                                          : job->obstacle);
     if (job->start(job->context) != 0)
         return 1;
-    /* Not before: an action may be ended while it prepares the start. */
+    /*
+     * Count the attempt only after the start. An action that is ended while it
+     * prepares the start would otherwise count as a failed copy.
+     */
     copy_attempts_begin(database->ocf);
     while (!smallfile_exists(&job->dir, "done")) {
         if (ocf_now_ms() >= until_ms || has_failed(database, job, cause))

@@ -26,7 +26,7 @@ struct copy_job {
     struct smallfile_dir dir; /* the script's */
     uint64_t
         wait_ms; /* after a start, for a small database to arrive at once */
-    bool held;   /* the new data are only received */
+    bool held;   /* receive the new data, but do not swap yet */
     /* Whether the script fetches only what differs, which it may give up. May be NULL. */
     bool (*rewinds)(void *context);
     const char *obstacle; /* why it does not, for copy_cause.h; may be NULL */

@@ -22,8 +22,12 @@ static int flush_and_close(int fd, int rc)
     return rc;
 }
 
-/* The server's user can put other things in the place of a spare file. A spare file is
- * overwritten only when the disk knows that it is not the current one. */
+/*
+ * Opens the spare file, or creates a new one. The server's user can put a link
+ * or another file in the spare's place, so that is checked. The directory is
+ * flushed first: until the last exchange is on the disk, a power cut could make
+ * the spare the current file again.
+ */
 static int open_new(int dir, const char *name, bool reuse)
 {
     const int flags = O_WRONLY | O_CLOEXEC | O_NOFOLLOW;

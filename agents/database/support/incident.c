@@ -37,7 +37,10 @@ void incident_note(const struct ocf *ocf, enum event_kind kind,
     keep(ocf, &event);
 }
 
-/* A note cannot be empty. */
+/*
+ * The note is a dot, because a symbolic link cannot be empty.
+ * incident_keep_reason appends to it.
+ */
 void incident_note_serving(const struct ocf *ocf)
 {
     run_dir_note(ocf, SERVING, ".");

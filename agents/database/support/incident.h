@@ -19,7 +19,10 @@ void incident_note(const struct ocf *ocf, enum event_kind kind,
 /* The server takes writes. */
 void incident_note_serving(const struct ocf *ocf);
 
-/* This action's reason is why Pacemaker may end that. */
+/*
+ * Keeps this action's exit reason, which the incident will name if Pacemaker
+ * closes the primary for it.
+ */
 void incident_keep_reason(const struct ocf *ocf);
 
 /* The filter has kept clients out since then (ocf_now_ms); 0: it no longer does. A closing has the duration as blocked_ms. */

@@ -65,7 +65,11 @@ static int dispatch(const struct order_call *call)
     return OCF_ERR_UNIMPLEMENTED;
 }
 
-/* The worker has set the alarm, in case it is killed. The step's programs do not have the lock. */
+/*
+ * The worker sets an alarm for this process, so that the step ends even if the
+ * worker is killed. The whole group must end: the step's programs do not hold
+ * the lock, and would run beside the next step.
+ */
 static void end_group(int number)
 {
     (void)number;

@@ -20,7 +20,7 @@
 
 #include "agents/database/driver.h"
 
-/* Other steps wait while it is open. */
+/* The descriptor of the lock. Other steps wait while it is open. */
 enum { ORDER_STEP_LOCK_FD = 100 };
 
 struct action;

@@ -48,7 +48,10 @@ static const struct row {
                       .files = {"role.callback", ROLE_COMMAND_DONE,
                                 ROLE_COMMAND_FAILURE, ROLE_COMMAND_WANTED}}};
 
-/* The pulse reports that it cannot start, and role_command goes on with older parameters. */
+/*
+ * Two failures are not reported here. pulse_tend reports that the pulse cannot
+ * start, and role_command goes on with the parameters that were saved before.
+ */
 int process_save(const struct ocf *ocf, enum process which)
 {
     const struct row *row = &ROWS[which];
@@ -88,7 +91,11 @@ const char *process_identify(const struct ocf *ocf, enum process which,
     uint64_t hash = add_text(add_text(0, version_text), more);
     const struct ocf_param *param;
 
-    /* A default that is written out counts as a change: stall_timeout then moves a primary. */
+    /*
+     * Writing out a default counts as a change, because it can have an effect:
+     * only with an explicit stall_timeout does a stalled disk move a primary
+     * that has no fast failover.
+     */
     for (size_t i = 0; (param = ocf_param_at(ocf, i)) != NULL; i++) {
         if ((param->kept_by & ROWS[which].keeps) != 0)
             hash = add_text(hash, ocf_given(ocf, i) ? ocf_text(ocf, i) : "");
@@ -121,7 +128,11 @@ bool process_signal(const struct ocf *ocf, enum process which, int signal)
            run_dir_signal(ocf, ROWS[which].lock, signal) != 0;
 }
 
-/* Its probes end too, so that the disks can be unmounted. One that waits for a stalled disk cannot. */
+/*
+ * Kills the pulse's probes too, and waits for them, so that the disks can be
+ * unmounted. The wait is short, because a probe that waits for a stalled disk
+ * cannot be killed.
+ */
 static void kill_pulse(const struct ocf *ocf)
 {
     pid_t pid = run_dir_signal(ocf, ROWS[PROCESS_PULSE].lock, 0);
@@ -204,7 +215,10 @@ static bool stays_overdue(const struct ocf *ocf, enum process which)
 void process_end_hung(const struct ocf *ocf)
 {
     for (enum process which = 0; which < PROCESS_ROLE; which++) {
-        /* The whole node may have been paused. */
+        /*
+         * Give the process a moment for its next sign: the whole node may have
+         * been paused.
+         */
         if (!stays_overdue(ocf, which))
             continue;
         ocf_log(ocf, LOG_WARNING, "%s hangs: starting it again",

@@ -101,7 +101,10 @@ void route_check_source(const struct database *database, const char *address,
         current++;
     if (status->refused || place == NODES_MAX || place == current)
         return;
-    /* A link that is only congested may not answer a knock in time. */
+    /*
+     * Stay on the current address unless the other one is known to be better. A
+     * link that is only congested may not answer a knock in time.
+     */
     if (routes->chosen[place] != ROUTE_OPEN ||
         (current < place && status->trouble[0] == '\0')) {
         if (current < links->count) {

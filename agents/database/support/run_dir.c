@@ -65,7 +65,10 @@ bool run_dir_remove(const struct ocf *ocf, const char *name)
     return unlink(run_dir_path(ocf, name, path)) == 0;
 }
 
-/* A record lock names its holder, and no child inherits it. */
+/*
+ * This is a POSIX record lock, because the kernel names the holder of such a
+ * lock, and no child inherits it.
+ */
 bool run_dir_lock(const struct ocf *ocf, const char *name, uint64_t until_ms)
 {
     struct flock lock = {.l_type = F_WRLCK};

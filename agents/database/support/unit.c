@@ -41,7 +41,10 @@ static bool find(const struct ocf *ocf, struct unit *unit)
     return unit->names[0] != '\0';
 }
 
-/* systemd answers slowly while the machine boots, and the limits last as long as the server. */
+/*
+ * The wait is long, because systemd answers slowly while the machine boots, and
+ * a server that starts without its limits lacks them until its next start.
+ */
 static void inherit(const struct ocf *ocf, const struct unit *unit)
 {
     uint64_t until_ms =
@@ -55,7 +58,11 @@ static void inherit(const struct ocf *ocf, const struct unit *unit)
                 launch.len > 0 ? launch.line : "hotwarm-unit gave no answer");
 }
 
-/* What the action starts later, such as the resident process, has Pacemaker's OOM score. */
+/*
+ * The action's own OOM score is restored afterwards, so that what it starts
+ * later, such as the resident process, has Pacemaker's score and not the
+ * server's.
+ */
 int unit_start_program(const struct ocf *ocf, const struct program *program)
 {
     struct unit unit;
@@ -97,7 +104,10 @@ void unit_tend(const struct ocf *ocf)
         return;
     if (smallfile_write(run_dir_of(ocf), CHECKED, "") != 0)
         return;
-    /* Changed parameters do not apply to the server that runs. */
+    /*
+     * The unit is looked up only once for each start, because changed
+     * parameters do not apply to the server that runs.
+     */
     if (!smallfile_exists(run_dir_of(ocf), RUNS)) {
         if (!find(ocf, &unit))
             return;

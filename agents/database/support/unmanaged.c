@@ -35,7 +35,10 @@ static bool is_server(pid_t pid, const struct stat *directory,
                         sizeof line);
     name = strchr(line, '(');
     rest = strrchr(line, ')');
-    /* The name first: another process may work on a file system that hangs. */
+    /*
+     * Check the name first: stat on the working directory of another process
+     * could block on a file system that hangs.
+     */
     if (name == NULL || rest == NULL || !has_name(name + 1, names) ||
         sscanf(rest, ") %*c %d", parent) != 1)
         return false;
@@ -72,7 +75,7 @@ bool unmanaged_end(pid_t pid, int signal, uint64_t until_ms)
     if (fd < 0)
         return errno == ESRCH;
     pidfd_send_signal(fd, signal, NULL, 0);
-    /* One that was stopped by a signal would not act on it. */
+    /* A process that was stopped would not act on the first signal. */
     pidfd_send_signal(fd, SIGCONT, NULL, 0);
     ended = budget_poll(fd, POLLIN, until_ms) > 0;
     close(fd);
