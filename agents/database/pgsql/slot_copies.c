@@ -89,8 +89,12 @@ enum {
     "AS segment FROM string_to_table(" STORED ", chr(10)) line WHERE line <> " \
     "'') "
 
-/* Adds to STORED_LINES `kept`, the lines whose WAL a standby keeps. A new primary replaces the
- * copies of the previous timeline at once, unless its agent does not know them. */
+/*
+ * Adds to STORED_LINES `kept`, the lines whose WAL a standby keeps. Copies from
+ * an earlier timeline are left out. A new primary replaces those at once,
+ * unless its agent does not know stored copies, and then they would retain WAL
+ * for ever.
+ */
 #define KEPT                                                                   \
     ", kept AS (SELECT * FROM stored WHERE (SELECT ('x' || "                   \
     "name)::bit(32)::int "                                                     \
@@ -116,7 +120,10 @@ static const char *role_of(const struct pgsql_session *session)
     return ocf_text(session->ocf, PGSQL_REPUSER);
 }
 
-/* For what each monitor would repeat. An empty `detail` ends the condition. */
+/*
+ * Logs a warning only when its text changes, because each monitor would repeat
+ * it. An empty `detail` means that the condition has ended.
+ */
 static void warn_once(const struct pgsql_session *session, const char *what,
                       const char *detail)
 {
@@ -129,7 +136,10 @@ static void warn_once(const struct pgsql_session *session, const char *what,
         ocf_log(session->ocf, LOG_WARNING, "%s", text);
 }
 
-/* Until it is reset, a slow statement fails and leaves the connection usable. */
+/*
+ * Makes the server cancel a slow statement, which leaves the connection usable.
+ * The caller resets the limit afterwards.
+ */
 #define TIME_LIMIT "SET statement_timeout = 5000"
 
 static void drop_fetched(const struct pgsql_session *session)
@@ -150,7 +160,11 @@ static void drop_fetched(const struct pgsql_session *session)
 #define KIND(anchored)                                                         \
     ((anchored) ? "slot_type" : "replace(slot_type, 'logical', 'lost')")
 
-/* `anchor` is the name of one, or "". Fails if a slot has fallen behind it. */
+/*
+ * Stores the copies in the catalog. `anchor` is the name of the anchor that
+ * protects them, or "". It fails if a slot needs older catalog rows than that
+ * anchor keeps.
+ */
 static bool write_copies(struct pgsql_session *session, const char *anchor)
 {
     return pgsql_conn_query(
@@ -168,7 +182,9 @@ static bool write_copies(struct pgsql_session *session, const char *anchor)
         role_of(session), role_of(session));
 }
 
-/* `kept` is an expression: the name of the one that stays. */
+/*
+ * Drops all anchors but one. `kept` is an SQL expression for that one's name.
+ */
 static bool drop_anchors(struct pgsql_conn *conn, const char *kept)
 {
     return pgsql_conn_query(
@@ -178,8 +194,11 @@ static bool drop_anchors(struct pgsql_conn *conn, const char *kept)
         kept);
 }
 
-/* Sets `anchor` to its name; to "" if there is no logical slot, and after a failure. The
- * administrator may allow only other plugins than the anchor's. */
+/*
+ * Duplicates the oldest logical slot, and sets `anchor` to the new name; to ""
+ * if there is no logical slot, and after a failure. The session allows pgoutput
+ * for itself, because the administrator's output_plugin_libraries may not.
+ */
 static bool create_anchor(struct pgsql_conn *conn, char anchor[NAME_BYTES])
 {
     bool good = pgsql_conn_query(
@@ -206,11 +225,18 @@ static bool replace_copies(struct pgsql_session *session, bool fit)
 
     if (!fit)
         return write_copies(session, "") && drop_anchors(conn, "NULL");
-    /* An interrupted call leaves two. The older one protects either set of copies. */
+    /*
+     * An interrupted call leaves two anchors. The older one stays, because it
+     * protects both the old and the new copies.
+     */
     if (!drop_anchors(conn, "(SELECT slot_name " ANCHORS " AND wal_status <> "
                             "'lost' ORDER BY age(catalog_xmin) DESC LIMIT 1)"))
         return false;
-    /* Without room for a second anchor, there are no logical copies for a moment. */
+    /*
+     * If no slot is free for a second anchor, the agent has to drop the first.
+     * It removes the logical copies before that, so that none is ever stored
+     * without an anchor.
+     */
     if (!create_anchor(conn, anchor) &&
         !(write_copies(session, "") && drop_anchors(conn, "NULL") &&
           create_anchor(conn, anchor)))
@@ -281,7 +307,11 @@ static bool update_copies(struct pgsql_session *session, bool fit)
                     replace_copies(session, fit));
 }
 
-/* The position that a consumer has asked for is only in the text of its command. */
+/*
+ * Logs each consumer that has resumed beyond the gap, and so may have skipped
+ * transactions. The server shows the position that a consumer has asked for
+ * only in the text of its command.
+ */
 static bool check_consumers(struct pgsql_session *session)
 {
     struct pgsql_conn *conn = session->conn;
@@ -361,8 +391,12 @@ void pgsql_slot_copies_store(struct pgsql_session *session)
 
 /* --- a standby --- */
 
-/* A new keeper starts at the last restartpoint. An advance to where it is keeps
- * idle_replication_slot_timeout from invalidating it. */
+/*
+ * Creates, advances or drops the keeper, so that it holds the WAL that the
+ * stored copies need. A new keeper starts at the last restartpoint. The agent
+ * advances it even to its present position, because
+ * idle_replication_slot_timeout would otherwise invalidate it.
+ */
 static bool move_keeper(struct pgsql_session *session)
 {
     return pgsql_conn_query(
@@ -428,8 +462,12 @@ static bool fetch_older_wal(struct pgsql_session *session, const char *node)
     "'output_plugin_libraries=')), '[=,\" ]+')) THEN 'is not in "              \
     "output_plugin_libraries' END"
 
-/* Names what `hotwarm-postgresql slots` or a consumer would find. A former primary has older segments in
- * pg_wal than its keeper holds, but the restart of a promotion can remove those. */
+/*
+ * Names the stored slots that a promotion of this node would lose, or that a
+ * consumer could not use. Segments in pg_wal that are older than the keeper do
+ * not count. A former primary has such segments, but the restart of a promotion
+ * can remove them.
+ */
 static bool find_obstacles(struct pgsql_session *session)
 {
     return pgsql_conn_query(
@@ -466,7 +504,10 @@ void pgsql_slot_copies_keep_wal(struct pgsql_session *session, const char *node)
     bool keeps = good && pgsql_conn_number(conn, "keepers") > 0;
 
     pgsql_paths_remove(&session->paths, PGSQL_FILE("slots.awaited"));
-    /* The data may have been replaced since. */
+    /*
+     * Fetched WAL is of no use without a keeper. A copy may have replaced the
+     * data since it was fetched.
+     */
     if (good && !keeps)
         drop_fetched(session);
     if (keeps || (good && pgsql_conn_number(conn, "stored") == 1)) {
@@ -483,8 +524,12 @@ void pgsql_slot_copies_keep_wal(struct pgsql_session *session, const char *node)
 
 /* --- a promotion --- */
 
-/* Of the slot s. The server's worker drops a synchronized slot that is invalid, or left from this
- * node's time as a primary. If it does not run, or a promotion comes first, a copy replaces it. */
+/*
+ * Whether the slot s is a synchronized one. The server's worker drops such a
+ * slot if it is invalid, or left from this node's time as a primary. If the
+ * worker does not run, or a promotion comes first, the agent replaces the slot
+ * with a copy.
+ */
 #define SYNCED "to_jsonb(s) @> '{\"synced\": true}'"
 
 /* What to ask the old primary. It leaves out this standby's own slot, which nobody would use,
@@ -540,7 +585,11 @@ int pgsql_slot_copies_fetch(struct pgsql_session *session, const char *node)
     return some;
 }
 
-/* For the row of `extract`. A switch does nothing at the start of a segment, so a record precedes each. */
+/*
+ * Writes the SQL that fills the gap (slot_copies.h), from the current row of
+ * `extract`. pg_switch_wal does nothing at the start of a segment, so a restore
+ * point precedes each switch.
+ */
 static bool prepare_gap(const struct pgsql_session *session)
 {
     const char *end = pgsql_conn_text(session->conn, "gap");
@@ -582,7 +631,10 @@ static int extract(struct pgsql_session *session, const char *refusal)
 {
     struct pgsql_conn *conn = session->conn;
 
-    /* The full query takes long to plan. */
+    /*
+     * Most databases have no stored slots. They skip the full query, which
+     * takes long to plan.
+     */
     if (PGSQL_CONN_HOLDS(conn, STORED " IS NULL", role_of(session)))
         return 0;
     if (!pgsql_conn_query(conn, "IDENTIFY_SYSTEM") ||

@@ -8,7 +8,11 @@
 
 static const char note[] = PGSQL_FILE("slots.frozen");
 
-/* A primary's slots keep the flag from its time as a standby. They are its own until it follows. */
+/*
+ * A primary's slots keep the flag `synced` from its time as a standby. A former
+ * primary does not note them, because they are its own until it follows another
+ * node.
+ */
 bool pgsql_slot_frozen_note(struct pgsql_session *session,
                             const char *condition)
 {

@@ -140,7 +140,10 @@ static void set_listed(struct review *review, const char *name, bool listed)
               name, listed ? review->session->database->self : NULL);
 }
 
-/* A loss is recorded before the slot leaves the list. */
+/*
+ * A loss is recorded before the slot leaves the list. In the other order, a
+ * failure in between would make it look dropped on purpose.
+ */
 static bool tell_changes(struct review *review)
 {
     return tell(review->session, &review->lose) &&
@@ -150,8 +153,11 @@ static bool tell_changes(struct review *review)
 
 /* --- the server --- */
 
-/* A logical slot that is still being created vanishes if that fails. On a standby, the server
- * itself creates and drops the slots that it synchronizes. */
+/*
+ * Leaves out two kinds of slot that can vanish without being lost: a logical
+ * one that is still being created, and on a standby those that the server
+ * synchronizes, which it creates and drops by itself.
+ */
 static bool query_slots(const struct review *review)
 {
     return pgsql_conn_query(
@@ -171,8 +177,11 @@ static bool query_slots(const struct review *review)
         review->role == PGSQL_SLOT_LIST_STANDBY ? "true" : "false");
 }
 
-/* Of the current row. What happens to a slot on a former primary says nothing about its copy
- * on the next one. */
+/*
+ * Chooses the mark for the slot in the current row. A former primary keeps the
+ * marks that it had, because what happens to a slot there says nothing about
+ * its copy on the next primary.
+ */
 static enum mark choose_mark(const struct review *review, enum mark before)
 {
     const struct pgsql_conn *conn = review->session->conn;
@@ -243,7 +252,11 @@ static bool report_changes(struct review *review)
     if (replaced) {
         char *list = read_list(session, PGSQL_FILE("slots.replaced"));
 
-        /* The slots of a primary are in the group's list, and may have moved. */
+        /*
+         * A copy has replaced the data. Only the slots that were created on
+         * this standby are lost with them. Those of a primary are in the
+         * group's list, and may have moved to its successor.
+         */
         find_missing(review, list, MARK_OWN);
         free(list);
     }
@@ -267,7 +280,11 @@ static bool has_name(const redisReply *names, const char *name)
     return false;
 }
 
-/* A promotion leaves out the slot through which this node streamed. */
+/*
+ * Compares the primary's slots with the group's list. The slot through which
+ * this node streamed as a standby is not lost: a promotion leaves it out on
+ * purpose.
+ */
 static int find_lost(struct review *review, const redisReply *listed)
 {
     struct pgsql_conn *conn = review->session->conn;
@@ -354,8 +371,10 @@ void pgsql_slot_list_note_lost(const struct pgsql_session *session,
     smallfile_write(&session->paths.dir, PGSQL_FILE("slots.lost"), note);
 }
 
-/* A slot of the note is lost also if it exists: its consumer may have created it again, and has
- * then skipped rows. */
+/*
+ * A slot that the promotion has noted as lost is reported even if it exists
+ * now. Its consumer may have created it again, and has then skipped rows.
+ */
 void pgsql_slot_list_report_lost(struct pgsql_session *session)
 {
     char note[NOTE_BYTES], *rest = note;

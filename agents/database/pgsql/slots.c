@@ -111,7 +111,10 @@ static bool are_stale(const struct pgsql_session *session)
     return is_marked(session, "stale") || is_marked(session, "unused");
 }
 
-/* A standby that has begun a promotion may have copies, which are not its own. */
+/*
+ * A standby that has begun a promotion reports nothing, because it may have
+ * copies of the primary's slots, which are not its own.
+ */
 void pgsql_slots_list(struct pgsql_session *session)
 {
     if (pgsql_start_is_primary(&session->paths))
@@ -126,8 +129,12 @@ void pgsql_slots_list(struct pgsql_session *session)
         pgsql_slot_list_update(session, PGSQL_SLOT_LIST_STANDBY);
 }
 
-/* Takes a condition. The server updates or drops the slots that it has synchronized. A
- * primary's slots are its own, whatever marker is left. */
+/*
+ * The slots that the agent may drop as stale. Takes a condition. Synchronized
+ * slots are left out, because the server updates or drops them itself. On a
+ * primary nothing matches: its slots are its own, even if a mark was left
+ * behind.
+ */
 #define SLOTS                                                                  \
     "FROM pg_replication_slots s WHERE pg_is_in_recovery() AND NOT temporary " \
     "AND "                                                                     \
@@ -239,7 +246,10 @@ static bool follow_slot(struct pgsql_session *session, const char *node)
                   "(SELECT status FROM pg_stat_get_wal_receiver()) AS status"))
         return false;
     snprintf(now, sizeof now, "%s", pgsql_conn_text(conn, "slot"));
-    /* The administrator's slot would retain WAL for ever if it were abandoned. */
+    /*
+     * A slot that the administrator has chosen stays in use. If the standby
+     * abandoned it, it would retain WAL on the source for ever.
+     */
     if (now[0] != '\0' && fnmatch(NODE_SLOT_GLOB, now, 0) != 0)
         snprintf(wanted, sizeof wanted, "%s", now);
     else if (strcmp(pgsql_conn_text(conn, "syncs"), "on") == 0)
@@ -302,7 +312,10 @@ int pgsql_slots_take_over(struct pgsql_session *session, const char *node)
     return pgsql_session_restart(session);
 }
 
-/* A restart replays the WAL since the last restartpoint. That may take half of the action. */
+/*
+ * A restart replays all WAL since the last restartpoint. The agent allows that
+ * half of the action's time.
+ */
 static bool has_time_to_restart(struct pgsql_session *session)
 {
     uint64_t now = ocf_now_ms();
@@ -323,7 +336,11 @@ static bool has_keeper(struct pgsql_session *session)
                             "slot_name = 'hotwarm_keeper'");
 }
 
-/* The last restartpoint can be a whole cycle old. The shutdown would make a new one anyway. */
+/*
+ * Shortens the replay after a restart, because the last restartpoint can be a
+ * whole checkpoint cycle old. This costs no extra time: the shutdown would make
+ * a restartpoint anyway.
+ */
 static bool make_restartpoint(struct pgsql_session *session)
 {
     uint64_t now = ocf_now_ms();
@@ -411,7 +428,10 @@ enum pgsql_slots_need pgsql_slots_prepare(struct pgsql_session *session,
         copies = pgsql_slot_copies_extract(session, refusal);
     if (copies < 0)
         pgsql_slot_list_note_lost(session, "all (their copies cannot be read)");
-    /* An installed copy may have the flag of a synchronized slot. */
+    /*
+     * An installed copy may have the flag of a synchronized slot, but must not
+     * be removed as a frozen one.
+     */
     frozen = pgsql_slot_frozen_note(
         session, "NOT (" PGSQL_SLOT_CURRENT
                  ") AND NOT " PGSQL_SLOT_LISTED("slots.installed"));
@@ -453,8 +473,11 @@ int pgsql_slots_start_as_primary(const struct pgsql_session *session,
         pgsql_slot_list_note_lost(session,
                                   "all (their copies cannot be installed)");
     code = pgsql_start_as_primary(&session->paths);
-    /* The server does not start with a slot that it cannot load. The signal file shows that it
-     * has not begun a timeline. */
+    /*
+     * The server does not start with a slot that it cannot load, so the agent
+     * tries again without the copies. That is safe while recovery.signal
+     * exists, which shows that no new timeline has begun.
+     */
     if (code != OCF_SUCCESS && need == PGSQL_SLOTS_COPIES &&
         pgsql_paths_has(&session->paths, "recovery.signal") &&
         give_up_installed(session) && remove_stale(session))
@@ -539,24 +562,36 @@ static bool maintain_slots(struct pgsql_session *session,
     if (*pgsql_conn_text(conn, "syncs") == '\0' ||
         (!syncs && !ours && pgsql_conn_number(conn, "slots") == 0))
         return true;
-    /* The promotion may not take place. */
+    /*
+     * This standby gets slots for a promotion that may not take place. The mark
+     * lets the agent drop them if it follows another node instead.
+     */
     if (pgsql_conn_number(conn, "standby") == 1 &&
         !pgsql_slots_are_taken(session))
         set_mark(session, "taken");
     list_members(session, syncs ? members : NULL, list);
-    /* A standby cannot stream through a slot that the server has invalidated. */
+    /*
+     * A standby cannot stream through a slot that the server has invalidated.
+     * So such a slot is dropped, and created again below.
+     */
     pgsql_conn_query(conn,
                      "SELECT pg_drop_replication_slot(slot_name) FROM "
                      "pg_get_replication_slots() WHERE " PGSQL_SLOT_OF_NODE
                      " AND wal_status = 'lost'");
-    /* Without its slot a standby still replicates, and subscribers wait. */
+    /*
+     * A failure is only logged. A standby without its slot still replicates,
+     * and subscribers wait for it.
+     */
     if (!pgsql_conn_query(
             conn,
             MEMBERS "SELECT pg_create_physical_replication_slot(slot, true) "
                     "FROM m WHERE missing AND (awaited OR present)",
             members->acks, list))
         warn(session, "cannot create a standby's slot");
-    /* Early releases of version 17 refuse the name of a missing slot. */
+    /*
+     * Early releases of version 17 refuse the name of a missing slot. The
+     * second attempt then names only the slots that exist.
+     */
     if ((syncs || ours) &&
         !await_slots(session, members->acks, list, "awaited")) {
         warn(session, "subscribers cannot wait for every standby, so a "
@@ -565,7 +600,10 @@ static bool maintain_slots(struct pgsql_session *session,
                          "awaited AND NOT missing"))
             return false;
     }
-    /* This fails if the standby has just returned. */
+    /*
+     * Drops the slots of standbys that have been away for long. That fails if
+     * one has just returned, which does no harm.
+     */
     pgsql_conn_query(
         conn,
         MEMBERS "SELECT pg_drop_replication_slot(slot_name) FROM "
@@ -580,7 +618,10 @@ static bool maintain_slots(struct pgsql_session *session,
 void pgsql_slots_set_sync(struct pgsql_session *session,
                           const struct driver_sync *members)
 {
-    /* A promotion can complete after its action has ended. */
+    /*
+     * A promotion can complete after its action has ended, and then nothing
+     * else removes the notes of that attempt.
+     */
     if (pgsql_start_is_primary(&session->paths))
         forget_attempt(session);
     pgsql_slots_drop_stale(session);
