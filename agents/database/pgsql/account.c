@@ -81,7 +81,11 @@ static bool read_last_secret(const struct pgsql_paths *paths,
     return secret[0] != '\0';
 }
 
-/* A bad file with the sites' secret must not stop this site. */
+/*
+ * With a second site, the password comes from the secret that both sites share.
+ * If that file is bad, the node keeps the password that it has, so that the
+ * error does not stop this site.
+ */
 static bool read_secret(const struct pgsql_paths *paths,
                         char secret[SECRET_BYTES])
 {
@@ -132,7 +136,11 @@ static bool password_was_changed(const struct pgsql_paths *paths,
                            pgsql_conn_text(primary, "digest"));
 }
 
-/* One transaction, so the digest is that of this password. */
+/*
+ * The change and the query for the digest run in one transaction. Otherwise the
+ * agent could remember the digest of a password that somebody else has set in
+ * between.
+ */
 bool pgsql_account_change_role(const struct pgsql_paths *paths,
                                struct pgsql_conn *primary, unsigned lock_ms)
 {

@@ -49,7 +49,10 @@ void pgsql_check_watch(struct pgsql_session *session,
 {
     uint64_t stamp;
 
-    /* As a warning, that row keeps its period. */
+    /*
+     * The certificate's row serves as the timer. Its defect is only a warning,
+     * so its period does not shorten while it has one.
+     */
     if (!inspection_is_due(inspection, PRECONDITION_CERTIFICATE) ||
         !pgsql_check_query(
             session, session->conn,

@@ -25,8 +25,11 @@
     "FROM string_to_table(current_setting('dynamic_library_path'), ':') d) "   \
     "places (p), unnest(ARRAY['', '.so']) suffix)"
 
-/* Once a minute: makes the rare rows due if there is new WAL, a reload or a new package. So an
- * idle server hardly pays for them. */
+/*
+ * Once a minute, looks for new WAL, a reload or a new package, and only then
+ * makes the rarely checked rows due. So an idle server is spared these costly
+ * checks.
+ */
 void pgsql_check_watch(struct pgsql_session *session,
                        struct inspection *inspection);
 

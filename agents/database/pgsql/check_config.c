@@ -38,7 +38,10 @@ static void check_files(struct pgsql_session *session,
     buf_free(&place);
 }
 
-/* This session has its own value. */
+/*
+ * The agent's session overrides default_transaction_read_only. So the value
+ * that clients get has to be read from the files.
+ */
 static void check_read_only(struct pgsql_conn *conn,
                             struct inspection *inspection)
 {
@@ -92,7 +95,11 @@ static void check_override(struct pgsql_session *session,
     buf_free(&rule);
 }
 
-/* Without a connection, the fault may be in a database that only the agent uses. */
+/*
+ * Tries to log in as an ordinary client. If the agent has no connection either,
+ * the fault may be only in the database postgres, which applications need not
+ * use. So template1 is tried too.
+ */
 static void check_session(const struct pgsql_session *session,
                           struct inspection *inspection)
 {

@@ -14,8 +14,12 @@ enum subject { LOGIN, LIBRARIES, COLLATIONS, UNLOGGED, SUBJECTS };
     "FROM pg_database WHERE datallowconn AND NOT datistemplate AND "           \
     "datconnlimit <> -2"
 
-/* A backend whose login waits for a lock would outlast the monitor, and use up a WAL sender. Each
- * login holds a RowExclusiveLock until it is complete. */
+/*
+ * Whether a login to the database would wait for a lock. The agent avoids such
+ * a login, because its backend would outlast the monitor, and use up a WAL
+ * sender. Each login holds a RowExclusiveLock until it is complete, so only
+ * several of those count.
+ */
 #define IS_LOCKED                                                              \
     "oid IN (SELECT coalesce(objid, database) "                                \
     "FROM pg_lock_status() WHERE locktype = 'object' AND classid = "           \
@@ -52,7 +56,11 @@ static const char collations[] =
     "collname), collversion, pg_collation_actual_version(oid) " USED_COLLATIONS
     ") c (what, recorded, actual) WHERE recorded <> actual";
 
-/* Only a comparison loads a collation's locale. The limit keeps within PGSQL_CONN_SQL_BYTES. */
+/*
+ * Makes a query that compares two strings in each collation, because only a
+ * comparison makes the server load the locale. The LIMIT keeps that query
+ * within PGSQL_CONN_SQL_BYTES.
+ */
 static const char comparisons[] =
     "SELECT 'SELECT ' || string_agg(format('''a'' < ''b'' COLLATE %s', "
     "oid::regcollation), ', ') AS sql FROM (SELECT oid " USED_COLLATIONS
@@ -137,8 +145,13 @@ static struct pgsql_conn *log_in(const struct pgsql_session *session,
         refused, why);
 }
 
-/* A refusal may be in any language. It is due to the database if that is still open, and the server
- * admits the agent to another one. Too many connections can end at any moment. */
+/*
+ * Whether the database itself is the cause of a refused login. The server's
+ * message may be in any language, so the agent rules out other causes instead:
+ * the database must still be open, and the server must admit the agent to
+ * another one. WAL senders must be to spare too, because a shortage may have
+ * ended since the refusal.
+ */
 static bool is_to_blame(const struct pgsql_session *session,
                         const struct visit *visit)
 {
@@ -221,7 +234,10 @@ static void pay_visit(struct tour *tour, const struct visit *visit)
         return;
     }
     conn = log_in(tour->session, visit->name, &refused, why);
-    /* This defect moves a primary, so it has to occur twice. */
+    /*
+     * A refused login makes the cluster move the primary. So the agent reports
+     * it only if a second login is refused too.
+     */
     refused = conn == NULL && refused && is_to_blame(tour->session, visit);
     if (refused)
         conn = log_in(tour->session, visit->name, &refused, why);

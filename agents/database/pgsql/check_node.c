@@ -95,7 +95,10 @@ static bool lacks_listener(const char *address, unsigned port)
     return !found;
 }
 
-/* The server starts if it can bind one of its addresses. */
+/*
+ * The server starts as long as it can bind one of its addresses, so it may run
+ * without listening on the others.
+ */
 static void check_addresses(struct pgsql_session *session,
                             struct inspection *inspection)
 {

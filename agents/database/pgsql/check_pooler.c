@@ -27,7 +27,11 @@ static void ask(const struct pgsql_session *session, const char *verb,
                         session->paths.dir.uid, -1) == 0;
 }
 
-/* PgBouncer cannot keep a driver from ignoring this error, and only the server's log shows it. */
+/*
+ * Searches the server's log for a failed DEALLOCATE. A client's driver may
+ * ignore that error, although it aborts the transaction. PgBouncer cannot
+ * prevent that, and only the log shows it.
+ */
 static void check_drivers(const struct pgsql_session *session, const char *dir,
                           struct inspection *inspection)
 {
@@ -56,8 +60,11 @@ static void check_drivers(const struct pgsql_session *session, const char *dir,
                         launch.line);
 }
 
-/* The directory changes when the pooler starts or stops, or gets new files. No answer in time is no
- * defect, because a paused pooler gives none. */
+/*
+ * The checks become due when the pooler's directory changes, which it does when
+ * the pooler starts, stops or gets new files. A pooler that does not answer in
+ * time has no defect, because it may only be paused.
+ */
 void pgsql_check_pooler(const struct pgsql_session *session,
                         struct inspection *inspection)
 {

@@ -7,7 +7,11 @@
 #include "agents/database/pgsql/standby_settings.h"
 #include "agents/database/pgsql/start.h"
 
-/* A command that hangs, is not found or is not set counts no failure. The command may hold a secret. */
+/*
+ * The server counts no failure for an archive_command that hangs, is not found
+ * or is not set. So the query also looks at how long files have waited. The
+ * text leaves out the command, which may hold a secret.
+ */
 static const char archive[] =
     "SELECT format('%s; %s WAL files wait, the oldest since %s', CASE WHEN "
     "fails THEN 'archiving fails' ELSE 'archiving does not keep up' END, "
@@ -26,8 +30,13 @@ static const char connections[] =
     "coalesce(current_setting('reserved_connections', true), '0')::int AS most "
     "FROM pg_stat_get_activity(NULL) WHERE backend_type = 'client backend'";
 
-/* A primary leaves out what its next start changes: otherwise a rolling restart could switch nothing
- * off. Reading the files sets pending_restart. */
+/*
+ * The features that a standby needs if its primary has them. A primary leaves
+ * out a setting that its next start will change. Otherwise a standby that
+ * restarts first would lack the feature, and a rolling restart could never
+ * switch one off. The query reads the files because that makes the server set
+ * pending_restart.
+ */
 static const char features[] =
     "SELECT trait FROM pg_show_all_settings(), LATERAL ("
     "SELECT name || ' = ' || setting WHERE (name, setting) IN (('ssl', 'on'), "
@@ -46,12 +55,19 @@ static const char features[] =
     "'^(ssl$|wal_level|track_commit|archive_mode|shared_preload)' AND NOT "
     "(pending_restart AND NOT pg_is_in_recovery())";
 
-/* That setting came with the versions. */
+/*
+ * Older minor releases write composite values without a version, which a newer
+ * one may refuse to read. The setting composite_type_mismatch exists only in
+ * releases that write the version.
+ */
 static const char release[] =
     "SELECT 'a minor release that gives composite values a version' AS trait "
     "WHERE current_setting('composite_type_mismatch', true) IS NOT NULL";
 
-/* What an application notices. Where the agent's session has its own value, the files tell. */
+/*
+ * The settings whose change an application would notice after a failover. If
+ * the agent's session overrides one, the query takes its value from the files.
+ */
 static const char defaults[] =
     "SELECT name || CASE WHEN name ~ '^max_' THEN ' >= ' ELSE ' = ' END || "
     "CASE "
@@ -73,7 +89,11 @@ static const char defaults[] =
     "text_search_config)|(statement|lock|transaction|idle_.*)_timeout|"
     "temp_file_limit|max_stack_depth|max_pred_locks_per_transaction)$'";
 
-/* Any other first word may belong to the shell. */
+/*
+ * Checks that the program of archive_command exists, if it is an absolute path
+ * or a well-known tool. Any other first word may be a builtin or a keyword of
+ * the shell.
+ */
 static const char archiver[] =
     "SELECT 'archive_command needs ' || program AS fault, 'x' AS needs, "
     "string_agg(d || '/' || program, chr(10)) AS paths FROM agent, "
@@ -95,7 +115,11 @@ static const char senders[] =
     "pg_stat_get_wal_senders() HAVING count(*) + 3 > "
     "current_setting('max_wal_senders')::int";
 
-/* The administrator's wal_keep_size counts, not a raised one (retention.h). */
+/*
+ * Finds slots that keep more WAL than the server would keep anyway. The agent
+ * may have raised wal_keep_size (retention.h), which would hide such a slot, so
+ * the query uses the administrator's value.
+ */
 static const char slots[] =
     "SELECT format('the replication slot %s keeps %s of WAL', slot_name, "
     "pg_size_pretty(bytes)) AS fault FROM pg_get_replication_slots(), "
@@ -120,7 +144,10 @@ static const char durability[] =
     "sync AND NOT pg_is_in_recovery() AND c ~* "
     "'^synchronous_commit=(off|local|false|no|0)$'";
 
-/* Writes end at 2^31. Vacuum may wait until these settings. */
+/*
+ * The server refuses writes when a database has used 2^31 IDs. Autovacuum may
+ * wait until the age in these settings, so a lower age is no defect.
+ */
 static const char wraparound[] =
     "SELECT format('database %I has used %s of 2147 million %s IDs', datname, "
     "used / 1000000, what) AS fault FROM pg_database, LATERAL (VALUES "
@@ -183,7 +210,10 @@ static void check_limits(struct pgsql_session *session,
     } while (pgsql_conn_next(conn));
 }
 
-/* The agent itself ends a pause that is due to the primary's limits. */
+/*
+ * A standby pauses its replay when its primary has higher limits. That is no
+ * defect, because the agent restarts such a standby by itself.
+ */
 static void check_replay(struct pgsql_session *session,
                          struct inspection *inspection)
 {
@@ -198,7 +228,10 @@ static void check_replay(struct pgsql_session *session,
                         "replay is paused");
 }
 
-/* What all nodes have alike is reported once. */
+/*
+ * These facts are replicated, and so are the same on every node. Only the
+ * primary reports them.
+ */
 static void check_primary(struct pgsql_session *session,
                           struct inspection *inspection)
 {

@@ -148,7 +148,11 @@ static bool would_change_libraries(struct pgsql_conn *conn)
               "ORDER BY lower(name), seqno DESC) last");
 }
 
-/* The server accepts a missing library for sessions, and then refuses every client. */
+/*
+ * A reload accepts a missing library in session_preload_libraries or
+ * local_preload_libraries, and the server then refuses every client. So a
+ * change of these is checked before the agent reloads.
+ */
 static bool would_refuse_clients(const struct pgsql_paths *paths,
                                  struct pgsql_conn *conn)
 {
@@ -172,7 +176,10 @@ static bool ignores_reloads(struct pgsql_conn *conn)
                                   "pg_show_all_file_settings()");
 }
 
-/* Under an older agent, no monitor has saved the settings. */
+/*
+ * Points the server to the accepted settings. If none are saved, because an
+ * older agent has run the server, it saves the present ones first.
+ */
 static bool fall_back(const struct pgsql_paths *paths, struct pgsql_conn *conn)
 {
     struct buf text = {0};
@@ -195,7 +202,10 @@ bool pgsql_config_prepare_reload(const struct pgsql_paths *paths,
 {
     char config[2 * PGSQL_PATHS_BYTES];
     struct launch launch;
-    /* The server skips an unreadable one, but ALTER SYSTEM fails. */
+    /*
+     * The server skips a postgresql.auto.conf that it cannot read, so a reload
+     * shows no error. But ALTER SYSTEM would fail.
+     */
     const bool unreadable = !smallfile_read(&paths->dir, PGSQL_PATHS_AUTO_CONF,
                                             config, sizeof config) &&
                             errno == EACCES;
@@ -203,7 +213,10 @@ bool pgsql_config_prepare_reload(const struct pgsql_paths *paths,
     if (!unreadable && !would_refuse_clients(paths, conn) &&
         !ignores_reloads(conn))
         return true;
-    /* What remains after the fallback is in postgresql.auto.conf. */
+    /*
+     * An error that remains after the fallback must be in postgresql.auto.conf,
+     * which cannot be bypassed. The script repairs that file.
+     */
     if (fall_back(paths, conn) &&
         (unreadable || ignores_reloads(conn) || would_change_libraries(conn))) {
         snprintf(config, sizeof config, "%s/" RELOAD_FILE, paths->data);
@@ -212,8 +225,13 @@ bool pgsql_config_prepare_reload(const struct pgsql_paths *paths,
     return !ignores_reloads(conn);
 }
 
-/* Each process reads the files for itself. The checkpointer decides whether commits wait, and the
- * startup process whom a standby follows. Both may be busy for long. */
+/*
+ * Each server process reads the files for itself. If the agent ended the
+ * fallback too early, a busy process would read the faulty files, and miss the
+ * agent's settings. So it waits for the two that matter: the checkpointer
+ * decides whether commits wait, and the startup process decides whom a standby
+ * follows.
+ */
 bool pgsql_config_resume(const struct pgsql_paths *paths,
                          struct pgsql_conn *conn)
 {
@@ -284,7 +302,11 @@ static void report_rejected(const struct pgsql_paths *paths,
                         ": it was unreadable");
 }
 
-/* They may be meant for another pending file. False: there is no result. */
+/*
+ * Tries a start_opt that takes effect at the next start. If the parameter
+ * config has changed too, the options may be meant for that other file, so they
+ * are not tried. False: there is no result.
+ */
 static bool try_next_options(const struct pgsql_paths *paths, uint64_t until_ms,
                              struct inspection *inspection)
 {
@@ -315,7 +337,10 @@ static bool try_next_options(const struct pgsql_paths *paths, uint64_t until_ms,
     return known;
 }
 
-/* The settings are read before the check, so that a later error is not saved. */
+/*
+ * The settings are read before the files are checked. In the other order, an
+ * error that somebody adds in between would be saved as accepted.
+ */
 bool pgsql_config_inspect(const struct pgsql_paths *paths,
                           struct pgsql_conn *conn, uint64_t until_ms,
                           struct inspection *inspection)

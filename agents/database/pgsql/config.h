@@ -23,7 +23,10 @@
 #include "agents/database/pgsql/conn.h"
 #include "agents/database/report/inspection.h"
 
-/* Falls back if necessary. False: the server would still ignore a reload. */
+/*
+ * Call it before a reload. If the files have an error, it points the server to
+ * the accepted settings. False: the server would still ignore a reload.
+ */
 bool pgsql_config_prepare_reload(const struct pgsql_paths *paths,
                                  struct pgsql_conn *conn);
 

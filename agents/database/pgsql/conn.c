@@ -373,7 +373,10 @@ static int connect_socket(int fd, const char *path, uint64_t deadline_ms)
     return 0;
 }
 
-/* In a directory such as /tmp, anybody can listen while the server is down. */
+/*
+ * While the server is down, any user can create its socket in a directory such
+ * as /tmp. So the agent checks who listens before it logs in.
+ */
 static bool is_served_by(int fd, uid_t uid)
 {
     struct ucred peer;
@@ -501,8 +504,12 @@ bool pgsql_conn_try_session(const struct pgsql_paths *paths,
                                     why);
     const bool answered = conn->refused || conn->error[0] == '\0';
 
-    /* A system error, an internal one, a file without permission, or a missing locale. A lack of
-     * memory or descriptors comes from the load, which would move with the primary. */
+    /*
+     * Only these errors are the server's fault: a system error, an internal
+     * one, a file without permission, or a missing locale. A lack of memory or
+     * descriptors is not, because it comes from the load, and the next primary
+     * would get the same load.
+     */
     if (!has_sqlstate(conn, "@(58*|XX*|42501|22023)"))
         why[0] = '\0';
     pgsql_conn_close(conn);
@@ -520,7 +527,11 @@ struct pgsql_conn *pgsql_conn_open(const struct pgsql_paths *paths,
         (struct target){.database = database, .deadline_ms = deadline_ms}, why);
 
     *refused = conn->refused;
-    /* It was dropped, or closed. A failover needs no particular database. */
+    /*
+     * The database postgres was dropped, or allows no connections. A failover
+     * must still work, and needs no particular database, so the agent uses
+     * template1.
+     */
     if (strcmp(database, "postgres") == 0 &&
         has_sqlstate(conn, "@(3D000|55000)")) {
         char second[PGSQL_CONN_WHY_BYTES];

@@ -25,7 +25,10 @@
 
 enum { PGSQL_CONN_WHY_BYTES = 512, PGSQL_CONN_SQL_BYTES = 16384 };
 
-/* See login.h. A `why` begins with the last one if that role is refused. */
+/*
+ * The agent's own role, and the file with its password (login.h). If the server
+ * refuses that role, `why` begins with PGSQL_CONN_DENIED.
+ */
 #define PGSQL_CONN_ROLE "hotwarm_agent"
 #define PGSQL_CONN_SECRET "hotwarm.agent"
 #define PGSQL_CONN_DENIED PGSQL_CONN_ROLE " cannot log in: "

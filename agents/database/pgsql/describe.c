@@ -15,7 +15,10 @@
 #include "agents/database/pgsql/standby_settings.h"
 #include "agents/database/pgsql/start.h"
 
-/* They belong to a node or a role, or are computed. */
+/*
+ * These settings are not compared between nodes, because they belong to one
+ * node or role, or the server computes them.
+ */
 static const char *const own_settings[] = {"cluster_name",
                                            "listen_addresses",
                                            "data_directory",
@@ -41,7 +44,7 @@ static const char *const own_settings[] = {"cluster_name",
                                            "data_directory_mode",
                                            NULL};
 
-/* Of the type string. */
+/* The string settings that hold no secret. Settings of other types never do. */
 static const char *const plain_settings[] = {
     "*_preload_libraries", "*timezone*",      "datestyle",     "lc_*",
     "*_encoding",          "log_*",           "search_path",   "server_version",
@@ -118,7 +121,10 @@ static void renew_deadline(struct pgsql_session *session)
         budget_within_ms(session->database, BUDGET_WAIT, DETAILS_WAIT_MS));
 }
 
-/* A standby starts with the higher one of its own limit and its primary's. */
+/*
+ * Whether a restart would change this limit. A standby starts with the higher
+ * of two values: its own configured one, and its primary's.
+ */
 static bool would_limit_change(const struct pgsql_session *session,
                                const char *name)
 {
@@ -131,7 +137,11 @@ static bool would_limit_change(const struct pgsql_session *session,
             !pgsql_standby_settings_need(&session->paths, name, running));
 }
 
-/* The query cannot tell the agent's default on the command line from the administrator's option. */
+/*
+ * Whether the setting waits for a restart. The query takes some values on the
+ * command line for the agent's defaults. If start_opt sets one of them, a
+ * restart would not change it.
+ */
 static bool is_pending(const struct pgsql_session *session, const char *name)
 {
     static const struct {
@@ -160,7 +170,10 @@ static void add_setting(const struct pgsql_session *session, bool held,
                raised = held && pgsql_conn_number(conn, "passed_limit") == 1,
                pending = raised ? would_limit_change(session, name)
                                 : is_pending(session, name);
-    /* A held server is promoted by a restart. */
+    /*
+     * A standby that runs with raised limits is promoted by a restart. So as a
+     * primary it will have the configured values.
+     */
     const char *as_primary = pgsql_conn_text(
         conn,
         of_session || raised || (held && pending) ? "configured" : "value");
@@ -217,7 +230,10 @@ static void add_statements(struct pgsql_conn *conn, struct details *details)
                                   .sql = pgsql_conn_text(conn, "sql")});
 }
 
-/* The server itself advances the slots that it synchronizes. */
+/*
+ * Lists the unused slots that retain WAL. A standby's synchronized slots are
+ * left out: they look unused, but the server itself advances them.
+ */
 static void add_idle_slots(struct pgsql_conn *conn, struct details *details)
 {
     if (pgsql_conn_query(
@@ -234,7 +250,11 @@ static void add_idle_slots(struct pgsql_conn *conn, struct details *details)
         details_add(details, "idle_slots", pgsql_conn_text(conn, "slots"));
 }
 
-/* pg_stat_archiver does not know these files: see hotwarm-postgresql-archive. */
+/*
+ * Reports the WAL that an earlier primary has left unarchived. The agent
+ * archives that itself (hotwarm-postgresql-archive), so pg_stat_archiver does
+ * not show it.
+ */
 static void add_unarchived(struct pgsql_conn *conn, struct details *details)
 {
     if (pgsql_conn_query(
@@ -261,7 +281,10 @@ void pgsql_describe(void *context, struct details *details)
         pgsql_backup_tend(session, details);
     if (conn == NULL)
         return;
-    /* statement_timeout does not end a wait for a disk. */
+    /*
+     * The connection needs a deadline too, because statement_timeout does not
+     * end a wait for a disk.
+     */
     renew_deadline(session);
     if (!pgsql_conn_query(conn, "SET statement_timeout = %d",
                           DETAILS_WAIT_MS) ||

@@ -101,7 +101,10 @@ static int judge(struct pgsql_conn *conn, const struct effect *effect,
     return 0;
 }
 
-/* The present file may have an error, which the change repairs. */
+/*
+ * If the present file cannot be read, the value counts as changed. That file
+ * may have an error, which the new one repairs.
+ */
 static bool keeps_value(const struct pgsql_paths *paths, const char *present,
                         const char *name, const char *value)
 {

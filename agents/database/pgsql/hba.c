@@ -23,7 +23,10 @@ enum {
 
 static const char hba_file[] = "hotwarm.hba";
 
-/* A word of `poolers` can be any text, such as HOST:PORT. In the rules, that would keep the server from starting. */
+/*
+ * A word of the parameter `poolers` can be any text, such as HOST:PORT. If such
+ * a word got into a rule, the server would not start.
+ */
 static bool is_host(const char *word)
 {
     struct ip ip;
@@ -72,7 +75,10 @@ static bool list_peers(const struct ocf *ocf, bool tls, char peers[PEERS_BYTES])
     return nodes.count > 0;
 }
 
-/* Assumes that ssl is as before. The first refresh corrects that. */
+/*
+ * The stopped server cannot tell whether ssl is on, so this assumes the same as
+ * at the last start. The first pgsql_hba_refresh corrects that.
+ */
 int pgsql_hba_write(const struct pgsql_paths *paths)
 {
     char head[HEAD_BYTES], peers[PEERS_BYTES];
@@ -108,7 +114,11 @@ bool pgsql_hba_refresh(const struct pgsql_paths *paths, struct pgsql_conn *conn)
         return false;
     known = list_peers(paths->ocf,
                        strcmp(pgsql_conn_text(conn, "ssl"), "on") == 0, peers);
-    /* After `reopen`, clients have to be admitted even if the nodes are unknown. */
+    /*
+     * The script's `reopen` leaves a file that admits no clients. It has to be
+     * replaced even if the nodes are unknown, or the new primary would serve
+     * nobody.
+     */
     if (strstr(head, "\n# For ") == NULL)
         return PGSQL_SCRIPT(paths, "admit", paths->bin, paths->data,
                             paths->config, peers, "first") == OCF_SUCCESS;
@@ -124,7 +134,10 @@ bool pgsql_hba_refresh(const struct pgsql_paths *paths, struct pgsql_conn *conn)
 
 /* --- the administrator's rules --- */
 
-/* Returns how many lines come before them, and sets the path of pg_hba.conf. */
+/*
+ * Returns how many lines of hotwarm.hba come before the administrator's rules,
+ * and sets the path of pg_hba.conf.
+ */
 static unsigned find_source(const struct pgsql_paths *paths,
                             char path[LINE_BYTES])
 {
@@ -143,9 +156,13 @@ static unsigned find_source(const struct pgsql_paths *paths,
     return own;
 }
 
-/* Takes that number. PostgreSQL 16 and later include pg_hba.conf, and have file_name. A rule that
- * has both an error and a type only cannot match, as hostssl with ssl = off. The planner expects
- * thousands of rules, and would compile the query for seconds. */
+/*
+ * Defines `rules`, the administrator's rules with their own line numbers. Takes
+ * the result of find_source. PostgreSQL 16 and later include pg_hba.conf, and
+ * have file_name. A rule that has both an error and a type is valid, but can
+ * never match, such as hostssl with ssl = off. JIT is off because the planner
+ * expects thousands of rules, and would compile the query for seconds.
+ */
 #define WITH_RULES                                                             \
     "SET LOCAL jit = off; "                                                    \
     "WITH rules AS (SELECT h.*, file, line FROM pg_hba_file_rules() WITH "     \
@@ -172,7 +189,10 @@ bool pgsql_hba_find_error(const struct pgsql_paths *paths,
             "SELECT file, line FROM rules WHERE type IS NULL LIMIT 1",
             own))
         return false;
-    /* Without that file, the function fails and the server starts. */
+    /*
+     * The query skips a missing pg_ident.conf. pg_ident_file_mappings() would
+     * fail for that, although the server starts without the file.
+     */
     if (pgsql_conn_number(conn, "line") == 0 &&
         pgsql_paths_version(paths) >= 15 &&
         !pgsql_conn_query(

@@ -37,7 +37,10 @@ static bool has_role(struct pgsql_conn *conn)
         verifier);
 }
 
-/* A hand-back drops the replication roles that have this comment. */
+/*
+ * The comment 'hotwarm' marks the role as the agent's. A hand-back drops the
+ * replication roles that have it.
+ */
 static bool make_role(struct pgsql_conn *conn)
 {
     return pgsql_conn_query(

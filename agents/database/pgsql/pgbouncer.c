@@ -20,7 +20,10 @@ enum { SCRIPT_MS = 3000, SECRET_BYTES = 44, TEXT_BYTES = 256 };
 
 #define OWN_SETTINGS "/etc/pgbouncer/hotwarm.ini"
 
-/* Lines for hotwarm-pgbouncer. The time makes a renewed certificate a change. */
+/*
+ * Makes the lines about TLS for hotwarm-pgbouncer. They include each file's
+ * time, so that a renewed certificate counts as a change.
+ */
 static const char tls_query[] =
     "SELECT concat_ws(chr(10), 'ssl ' || current_setting('ssl'), "
     "'least_tls ' || current_setting('ssl_min_protocol_version'), "
@@ -57,7 +60,10 @@ static uint64_t digest(const char *text)
 
 /* --- the files --- */
 
-/* Only root may create something beside it. */
+/*
+ * The parent directory stays root's, so that no other user can put a link in
+ * the place of this one.
+ */
 static bool make_dir(const struct smallfile_dir *dir)
 {
     char parent[PATH_MAX];
@@ -84,7 +90,10 @@ static bool run_script(const struct ocf *ocf, const struct smallfile_dir *dir)
     return launch.status == 0 || fail(ocf, launch.line);
 }
 
-/* Deriving them takes too long for every monitor. */
+/*
+ * Deriving the passwords takes too long for every monitor, so this is called
+ * only after a change.
+ */
 static bool add_passwords(const struct ocf *ocf, const char *secret,
                           struct buf *input)
 {
@@ -135,7 +144,10 @@ static bool describe(struct pgsql_session *session, const char *secret,
            (rc != EINVAL && fail(ocf, pgsql_conn_error(session->conn)));
 }
 
-/* The first line of the script's last input tells whether anything has changed. */
+/*
+ * Runs hotwarm-pgbouncer if anything has changed. The script keeps its last
+ * input as the file `applied`, whose first line is a digest to compare with.
+ */
 static void configure(struct pgsql_session *session,
                       const struct smallfile_dir *dir, const char *secret)
 {

@@ -11,7 +11,10 @@
 
 enum { WORK_MS = 2000, SECRET_BYTES = 44, TEXT_BYTES = 256 };
 
-/* "STATE OID": in that state, the databases from OID up have the function. */
+/*
+ * The note reads "STATE OID". As long as read_state returns STATE, the
+ * databases from OID up have the function.
+ */
 #define NOTE "pgbouncer.logins"
 #define ALL_OIDS ((uint64_t)1 << 32)
 
@@ -22,7 +25,10 @@ enum { WORK_MS = 2000, SECRET_BYTES = 44, TEXT_BYTES = 256 };
     "'hotwarm', false)"
 #define DATABASES "pg_database d WHERE datallowconn AND datconnlimit <> -2"
 
-/* The second keeps an application's event triggers from running as a superuser. */
+/*
+ * A lock must not hold up the monitor. session_replication_role keeps an
+ * application's event triggers from running as a superuser.
+ */
 #define CAREFULLY                                                              \
     "SET LOCAL lock_timeout = 500; "                                           \
     "SET LOCAL session_replication_role = replica; "
@@ -75,8 +81,11 @@ static bool run_in(const struct pgsql_session *session, const char *database,
     return good;
 }
 
-/* Runs it in the databases below *oid, the newest first, and lowers that: to 0 after the last one.
- * False: it has failed in one. */
+/*
+ * Runs `sql` in each database whose OID is below *oid, the newest first. It
+ * lowers *oid as it goes, to 0 after the last one, so that another call can
+ * continue. False: it has failed in some database.
+ */
 static bool run_in_each(const struct pgsql_session *session, const char *sql,
                         uint64_t *oid, uint64_t until_ms)
 {
@@ -120,7 +129,10 @@ static bool make_role(const struct pgsql_session *session, const char *secret)
            fail(session, "the server", pgsql_conn_error(session->conn));
 }
 
-/* Makes "ROLE/DATABASES", two texts that change when these have to be made again. */
+/*
+ * Makes "ROLE/DATABASES". The first part changes when the role has to be set up
+ * again, and the second when the databases have to be.
+ */
 static bool read_state(const struct pgsql_session *session, uint64_t secret_id,
                        char state[TEXT_BYTES])
 {

@@ -6,7 +6,10 @@
 #include <netinet/in.h>
 #include <stddef.h>
 
-/* The view does not tell a keyword from a name in quotes. */
+/*
+ * pg_hba_file_rules does not tell a keyword, such as all, from the same word in
+ * quotes. So `quoted` finds those lines in the file itself.
+ */
 #define RULES                                                                  \
     "h AS (SELECT *, coalesce(to_jsonb(r)->>'file_name', "                     \
     "current_setting('hba_file')) AS file, auth_method IN ('trust', "          \
@@ -92,7 +95,10 @@ static void list_addresses(struct buf *list)
     freeifaddrs(all);
 }
 
-/* The planner expects thousands of rules, and would compile the query for seconds. */
+/*
+ * The query turns JIT off, because the planner expects thousands of rules, and
+ * would compile the query for seconds.
+ */
 int pgsql_pgbouncer_rules_add(struct pgsql_conn *conn, const char *moving,
                               bool delayed, struct buf *text)
 {
