@@ -45,7 +45,11 @@ static unsigned acks(const struct ocf *ocf)
                                     : 0;
 }
 
-/* libpq takes the last value of a keyword, so this one replaces the agent's time-out for a standby. */
+/*
+ * Whether the administrator's string has the keyword `options`. libpq takes the
+ * last value of a keyword, so it would replace the agent's own options, which
+ * set the time-out for a standby.
+ */
 static bool has_options(const char *conninfo)
 {
     return fnmatch("?(*[[:space:]'])options*([[:space:]])=*", conninfo,
@@ -150,7 +154,10 @@ static bool has_local_data(void *context)
     return session->found && pgsql_start_has_unlogged(&session->paths);
 }
 
-/* Only that server has the replication slots and the rows of unlogged tables. */
+/*
+ * A former primary is preferred for the first promotion, because only it has
+ * the replication slots and the rows of unlogged tables.
+ */
 static bool was_primary(void *context)
 {
     const struct pgsql_session *session = context;
@@ -183,7 +190,11 @@ static int begin(void *context, bool replaced)
         pgsql_full_disk_explain(&session->paths);
     if (code != OCF_SUCCESS)
         return code;
-    /* From version 16 on, they would hand out WAL that the new primary lacks. */
+    /*
+     * Another node was promoted, so this node's slots are out of date. From
+     * version 16 on, a standby can serve logical slots, and these would give
+     * their consumers WAL that the new primary lacks.
+     */
     if (replaced && !pgsql_slots_mark_stale(session))
         return OCF_ERR_GENERIC;
     if (pgsql_session_await(session,

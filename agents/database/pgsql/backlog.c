@@ -34,7 +34,10 @@ enum {
 
 /* --- waiting for replay --- */
 
-/* Leaves the row. False also if the standby does not stream. */
+/*
+ * Queries how far replay has come, and leaves the result as the connection's
+ * current row. False if the query fails, or if the standby does not stream.
+ */
 static bool query_replay(struct pgsql_conn *conn)
 {
     pgsql_conn_set_deadline(conn, ocf_now_ms() + ANSWER_MS);
@@ -81,7 +84,10 @@ int pgsql_backlog_await(void *context, uint64_t until_ms)
     return rc;
 }
 
-/* A process keeps its wait event until it runs again. */
+/*
+ * A process that has been woken still shows its wait event until it runs again.
+ * So the agent asks the kernel whether the process really sleeps.
+ */
 static bool is_asleep(uint64_t pid)
 {
     char name[32], text[1024];
@@ -92,8 +98,12 @@ static bool is_asleep(uint64_t pid)
     return strstr(text, ") S ") != NULL;
 }
 
-/* If the WAL ends within a record, the LSNs stay apart, and the startup process waits for more.
- * EINPROGRESS: not by `until_ms`. 1: a query has failed. */
+/*
+ * Waits until the standby has replayed the WAL that it has received. If that
+ * WAL ends within a record, the replay LSN never reaches the received one. So a
+ * startup process that waits for more WAL also counts as finished. Returns 0,
+ * EINPROGRESS at `until_ms`, or 1 if a query has failed.
+ */
 static int replay_received(struct pgsql_conn *conn, uint64_t until_ms)
 {
     uint64_t received = 0;
@@ -172,9 +182,16 @@ bool pgsql_backlog_end_receiver(struct pgsql_session *session)
     return false;
 }
 
-/* The last query shows that no other receiver was about to start: there is still a whole record to
- * replay, before which the startup process reads its new settings. With a later timeline, the LSN
- * may belong to that one. And only `demote` ends a restore_command that hangs. */
+/*
+ * Finds the position at which replay will end, once the WAL receiver has
+ * exited. The last query makes sure that this position is final:
+ *
+ * No new WAL receiver may be about to start. That holds while a whole record is
+ * left to replay, because the startup process reads its new settings before
+ * that record. No later timeline may be known, because the received LSN could
+ * belong to it. And no restore_command may be running, because only `demote`
+ * ends one that hangs.
+ */
 static bool read_received(struct pgsql_session *session,
                           struct position *received)
 {
@@ -200,7 +217,11 @@ static bool read_received(struct pgsql_session *session,
         lsn, received->parts[0].last, timeline);
 }
 
-/* A standby whose limits are too low ends when its replay is resumed. `demote` restarts it. */
+/*
+ * Resumes a paused replay, unless the standby's limits are lower than its
+ * primary's. Resuming would then shut the server down, so the agent leaves it
+ * to `demote`, which restarts it.
+ */
 static bool is_replaying(struct pgsql_session *session)
 {
     return PGSQL_CONN_HOLDS(session->conn, "NOT pg_is_wal_replay_paused()") ||

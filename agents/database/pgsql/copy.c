@@ -27,7 +27,10 @@
 #define DIRECTORY "pgsql_tmp_hotwarm"
 #define KEPT PGSQL_FILE("kept-")
 
-/* The source sends nothing while it writes a checkpoint. */
+/*
+ * After this many seconds without data, a copy starts again. The limit is long
+ * because the source sends nothing while it writes a checkpoint.
+ */
 #define SILENCE_S "45"
 
 enum { WAIT_MS = 5000, LEAST_KB = 32, PATH_BYTES = 128, LABEL_BYTES = 1024 };
@@ -68,7 +71,10 @@ static int start(void *context)
     argv_add(&argv, "lsn=%s", backup->end.lsn);
     if (ocf_number(ocf, PGSQL_COPY_IN_PLACE) != 0)
         argv_add(&argv, "in_place=true");
-    /* A slot would let a slow link fill the other site's disk. */
+    /*
+     * A copy from the other site uses no replication slot. Over a slow link,
+     * the WAL that the slot retains could fill the source's disk.
+     */
     if (strstr(backup->source, LINK_TO_SERVER) != NULL)
         argv_add(&argv, "slot=false");
     if (backup->remote)
@@ -115,8 +121,11 @@ static bool read_copy(const struct pgsql_paths *paths,
                                 position);
 }
 
-/* The swap keeps the stopped server's data under `name` if `old` has writes that the copy lacks, or
- * is NULL (unknown). Returns an enum ocf_exit, with a reason. */
+/*
+ * Decides whether the swap keeps the stopped server's data, and sets `name` to
+ * their directory or "". They are kept if `old` has writes that the copy lacks,
+ * or if it is NULL (unknown). Returns an enum ocf_exit, with a reason.
+ */
 static int choose_kept(const struct pgsql_paths *paths,
                        const struct driver_status *old, bool counts,
                        char name[OLD_DATA_NAME_BYTES])
@@ -152,7 +161,8 @@ static int swap(void *context)
         return PGSQL_SCRIPT(paths, "swap", paths->data);
     }
     if (pgsql_paths_has(paths, DIRECTORY "/blank")) {
-        copy_attempts_forget(paths->ocf); /* the copy itself comes next */
+        /* This job only empties the node. The copy itself comes next. */
+        copy_attempts_forget(paths->ocf);
         if (ocf_number(paths->ocf, PGSQL_COPY_IN_PLACE) == 0 ||
             PGSQL_SCRIPT(paths, "confirm", paths->bin, paths->data,
                          backup->source) != OCF_SUCCESS ||
@@ -186,7 +196,10 @@ static bool rewinds(void *context)
     return pgsql_paths_has(backup->paths, PGSQL_FILE("rewinds"));
 }
 
-/* A rewind's job and its pg_control are valid only while the position is. */
+/*
+ * Whether the rewind was prepared for this position. Its job and its saved
+ * pg_control are valid only as long as the server's position does not change.
+ */
 static bool is_frozen(const struct pgsql_paths *paths, const char *position)
 {
     char noted[PATH_BYTES];
@@ -263,7 +276,11 @@ int pgsql_copy_set_aside(const struct pgsql_paths *paths)
     return code;
 }
 
-/* The server's user can give that name to another directory, so it must be empty. */
+/*
+ * Gives root's lost+found to the server's user, but only if it is empty. That
+ * user could have renamed another directory of root's to lost+found, and would
+ * gain access to its content.
+ */
 static void own_lost_found(const struct pgsql_paths *paths,
                            const char *directory)
 {
@@ -344,7 +361,10 @@ void pgsql_copy_describe_kept(const struct pgsql_paths *paths,
     kept_describe(details, command);
 }
 
-/* As `shrink` of the script, which removes PG_VERSION first. */
+/*
+ * Must agree with `shrink` of the script. That removes PG_VERSION first, so
+ * data without this file are shrunk already.
+ */
 static bool can_shrink(const struct pgsql_paths *paths, const char *name)
 {
     char version[PATH_BYTES], transactions[PATH_BYTES];

@@ -55,7 +55,10 @@ static int resume_replay(struct pgsql_session *session)
                : pgsql_session_fail(session, "pg_wal_replay_resume failed");
 }
 
-/* It began before the setting was cleared, and only a shutdown ends it safely. */
+/*
+ * Restarts a standby whose restore_command hangs. The command began before the
+ * agent cleared the setting, and only a shutdown ends it safely.
+ */
 static int end_restore_command(struct pgsql_session *session)
 {
     ocf_log(session->ocf, LOG_WARNING,
@@ -64,10 +67,13 @@ static int end_restore_command(struct pgsql_session *session)
     return pgsql_session_restart(session);
 }
 
-/* Waits until the WAL receiver has exited and all received WAL is replayed. The startup
- * process checks every source of WAL before it sleeps. So it is woken and must sleep again,
- * twice, because it may have been about to sleep the first time. EINPROGRESS if replay
- * takes longer. */
+/*
+ * Waits until the WAL receiver has exited and all received WAL is replayed. The
+ * startup process checks every source of WAL before it sleeps. So the agent
+ * wakes it, and waits until it sleeps again. It does that twice, because the
+ * first signal may have arrived after the checks, just before the process went
+ * to sleep. EINPROGRESS if replay takes longer.
+ */
 static int finish_replay(struct pgsql_session *session)
 {
     struct pgsql_conn *conn;
@@ -125,8 +131,12 @@ static int finish_replay(struct pgsql_session *session)
     return 0;
 }
 
-/* For a version on which finish_replay is not tested. If the received WAL ends within a record, the
- * LSNs differ for ever. After a restart no WAL arrives, so the first wait for more is the end. */
+/*
+ * On a version for which finish_replay is not tested, the agent trusts it only
+ * if the replay LSN has reached the received one. That never happens if the
+ * received WAL ends within a record. The caller then restarts the server: no
+ * WAL arrives after that, so its first wait for more WAL is the end of replay.
+ */
 static bool is_end_in_doubt(struct pgsql_session *session)
 {
     return !pgsql_installation_is_tested(&session->paths) &&
@@ -184,7 +194,11 @@ static int stop_writes(struct pgsql_session *session)
     return pgsql_session_restart(session);
 }
 
-/* Both in force and in the file. From a start to a promotion, a server is isolated three times. */
+/*
+ * Whether the settings that isolate the server are both in force and in the
+ * file. From a start to a promotion, the agent isolates a server three times,
+ * so this check saves needless changes.
+ */
 static bool has_isolating_settings(struct pgsql_conn *conn)
 {
     return PGSQL_CONN_HOLDS(
@@ -200,7 +214,11 @@ static int stop_replication(struct pgsql_session *session)
 {
     if (has_isolating_settings(session->conn))
         return 0;
-    /* A server without the generated file can fall back only at a start, which isolates it too. */
+    /*
+     * If the files have an error, the server ignores a reload. Without the
+     * generated file (config.h), it can fall back to the accepted settings only
+     * at a start. So the agent restarts it, which also isolates it.
+     */
     if (!pgsql_paths_has(&session->paths, PGSQL_FILE("conf")) &&
         !pgsql_config_prepare_reload(&session->paths, session->conn))
         return pgsql_session_restart(session);
@@ -264,8 +282,12 @@ static bool has_wal_at(struct pgsql_conn *conn,
         lsn & UINT32_MAX);
 }
 
-/* The server replays all of its own WAL before it asks its source, also beyond a fork. It receives the next
- * timeline only after that, so there is one timeline to cut. */
+/*
+ * Cuts a delayed standby's WAL at the fork, where the history of `base` leaves
+ * its timeline. Otherwise the server would replay all of its own WAL, also
+ * beyond the fork, before it asks its source. It receives the next timeline
+ * only after that, so there is only one timeline to cut.
+ */
 static int end_wal_at(struct pgsql_session *session,
                       const struct position *base)
 {
@@ -289,7 +311,10 @@ static int end_wal_at(struct pgsql_session *session,
             fork.lsn);
     if (pgsql_session_shut_down(session) != OCF_SUCCESS)
         return 1;
-    /* This fails if replay has passed the fork meanwhile. The position then shows that. */
+    /*
+     * The script fails if replay has passed the fork meanwhile. The result is
+     * ignored, because the position after the restart shows that.
+     */
     PGSQL_SCRIPT(paths, "end_wal", paths->bin, paths->data, fork.timeline,
                  fork.lsn);
     return pgsql_session_restart(session);
@@ -309,7 +334,11 @@ static int await_restore_command(struct pgsql_session *session)
     return 0;
 }
 
-/* An administrator's pause stays. While replay waits, nothing else would end the WAL receiver. */
+/*
+ * Unlike a demotion, this does not resume a replay that the administrator has
+ * paused. The agent ends the WAL receiver itself, because the server would not
+ * do that while its replay waits.
+ */
 int pgsql_demote_suspend(void *context, const struct position *base)
 {
     struct pgsql_session *session = context;

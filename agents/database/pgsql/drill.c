@@ -19,7 +19,10 @@
 #define WITH_TRIGGERS                                                          \
     "; DO $do$ BEGIN EXECUTE current_setting('hotwarm.undo'); END $do$"
 
-/* The defaults of the database postgres are not the application's. */
+/*
+ * The administrator's defaults for the database postgres must not fail the
+ * drill. They say nothing about what the application would see.
+ */
 #define OWN_OPTIONS                                                            \
     "-cdefault_transaction_read_only=off -cstatement_timeout=0 "               \
     "-csearch_path=pg_catalog"
@@ -100,7 +103,11 @@ static bool open_conn(struct drill_link *link)
             add_quoted(&text, "user=", link->user, '\'', '\\');
             add_quoted(&text, " password=", link->password, '\'', '\\');
         }
-        /* With a copy's options, a commit would wait for no standby. */
+        /*
+         * Replaces the options of the agent's connection string. Those are
+         * meant for a copy, and would let the drill's commits wait for no
+         * standby.
+         */
         buf_printf(&text, "%s options='%s' hostaddr='' port=%u", own,
                    *own != '\0' ? OWN_OPTIONS : "",
                    pooled

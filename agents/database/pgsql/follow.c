@@ -51,7 +51,11 @@ static int set_source(struct pgsql_session *session, const char *node)
 
     if (!pgsql_slots_mark_stale(session))
         return 1;
-    /* The other site may have left this WAL aside. */
+    /*
+     * A former primary now archives the WAL that it left unarchived, unless the
+     * other site may have been promoted. That site's history may not include
+     * this WAL.
+     */
     pgsql_start_mark_standby(&session->paths,
                              session->site != SITE_UNSURE &&
                                  session->site != SITE_DEPOSED);
@@ -98,8 +102,12 @@ static int prove_origin(struct pgsql_session *session, const char *node)
                : pgsql_session_fail(session, "cannot set hotwarm.origin");
 }
 
-/* See pgsql_receiver_is_abandoned. Only a restart makes the server read the record again. It has to
- * get past that place without restore_command, which would bring the record back. */
+/*
+ * Removes an incomplete last record that the new primary never finishes
+ * (pgsql_receiver_is_abandoned). Only a restart makes the server read that
+ * place again. The server has to get past it without restore_command, which
+ * would bring the record back from the archive.
+ */
 static int drop_abandoned_record(struct pgsql_session *session,
                                  const char *node)
 {
@@ -153,7 +161,10 @@ static int discard_frozen_slots(struct pgsql_session *session)
         return 1;
     const int rc = pgsql_session_restart(session);
 
-    /* The server replays its WAL again. */
+    /*
+     * After the restart, the server replays its WAL again, and `demote` waits
+     * for that. A delayed standby must keep its backlog instead.
+     */
     return rc == 0 && pgsql_mode_delay_s(&session->paths) == 0
                ? pgsql_demote(session)
                : rc;
@@ -203,8 +214,12 @@ int pgsql_follow_delayed(void *context, const char *node, unsigned delay_s)
     return pgsql_paths_write(&session->paths, PGSQL_FILE("refused"), node);
 }
 
-/* With slots to restore, the successor restarts. Its first commits would wait until this standby
- * tries again by itself. A signal ends that wait. */
+/*
+ * A successor that has slots to restore restarts for its promotion, so this
+ * standby's first connection may fail. The new primary's commits would then
+ * wait until the standby tries again by itself. So the agent signals the
+ * startup process, which tries again at once.
+ */
 static void hasten_retries(struct pgsql_session *session)
 {
     const uint64_t until_ms =
@@ -227,7 +242,11 @@ static void hasten_retries(struct pgsql_session *session)
     }
 }
 
-/* The positions show that both have the same origin, unless this one is only claimed. */
+/*
+ * The positions have shown that both servers have the same origin, so the agent
+ * need not ask the successor. An adopted standby only claims its origin
+ * (position.h), and goes through all checks.
+ */
 int pgsql_follow_successor(void *context, const char *node)
 {
     struct pgsql_session *session = context;
@@ -257,7 +276,10 @@ int pgsql_follow_fetch(void *context, const char *node,
 
     if (rc == 0 && session->unready)
         rc = set_source(session, node);
-    /* It accepts connections once the WAL shows how those transactions ended. */
+    /*
+     * An unready standby accepts connections once the fetched WAL shows how the
+     * open transactions have ended (unready.h).
+     */
     while (rc == 0 && session->unready && ocf_now_ms() < until_ms)
         rc = pgsql_session_await(session, until_ms);
     if (rc != 0 || session->unready)
@@ -297,7 +319,7 @@ int pgsql_follow_fetch(void *context, const char *node,
     if (rc != EINPROGRESS)
         ocf_log(session->ocf, LOG_WARNING, "cannot fetch WAL from %s: %s", node,
                 trouble);
-    /* The WAL that has arrived is kept. */
+    /* Isolates the server again. It keeps the WAL that has arrived so far. */
     pgsql_demote(session);
     return rc;
 }

@@ -19,7 +19,10 @@ enum { PAUSE_MS = 100, ARCHIVE_MS = 10000, ASK_MS = 10000 };
 
 #define UNARCHIVED "pg_wal/" PGSQL_FILE("unarchived")
 
-/* Those on the command line that are not carried over. */
+/*
+ * The settings on the command line that a hand-back does not carry over to
+ * postgresql.auto.conf.
+ */
 #define OWN_SETTINGS                                                           \
     "^((config|hba|promote_trigger)_file|data_directory|cluster_name|"         \
     "restart_after_crash|wal_log_hints|wal_recycle|wal_keep_size|"             \
@@ -41,7 +44,10 @@ static int locate(void *context, struct handback *handback)
     return 0;
 }
 
-/* hotwarm-program may not run. */
+/*
+ * Starts the script directly, and not through script.h, because hotwarm-program
+ * may not be running.
+ */
 static int run_script(const struct pgsql_session *session,
                       const struct handback *handback, const char *command)
 {
@@ -125,7 +131,11 @@ static int write_settings(struct pgsql_session *session,
     return write_input(&session->paths, PGSQL_FILE("plain.conf"), &text);
 }
 
-/* A role that was handed over to the agent may own tables. It then stays, and cannot log in. */
+/*
+ * Writes the SQL that creates the administrator's replication role, and drops
+ * the agent's roles. A role that was handed over to the agent may own tables,
+ * and cannot be dropped. It then stays, but cannot log in.
+ */
 static int write_statements(const struct pgsql_session *session,
                             const struct handback *handback)
 {
@@ -158,7 +168,11 @@ static int write_statements(const struct pgsql_session *session,
     return write_input(&session->paths, PGSQL_FILE("plain.sql"), &sql);
 }
 
-/* The server's own archiver knows nothing of the WAL that the agent still has to archive. */
+/*
+ * Waits until the agent has archived the WAL of earlier primaries. The server's
+ * own archiver knows nothing of that WAL, so nobody would archive it after the
+ * hand-back.
+ */
 static void await_archive(const struct pgsql_paths *paths,
                           struct handback *handback)
 {
@@ -188,14 +202,18 @@ static int prepare(void *context, struct handback *handback)
         return rc;
     await_archive(&session->paths, handback);
     pgsql_standby_settings_apply(session, false);
-    /* The standby loses the agent's primary_slot_name. With another, it synchronizes them again. */
+    /*
+     * The hand-back removes the agent's primary_slot_name, so the server can no
+     * longer update its synchronized slots. They are noted for removal. If the
+     * administrator sets another slot, the server synchronizes them again.
+     */
     pgsql_slot_frozen_note(session, "true");
     rc = write_settings(session, handback);
     if (rc == 0 && handback->source == NULL)
         rc = write_statements(session, handback);
     if (rc == 0 && handback->source == NULL)
         pgsql_pgbouncer_logins_remove(session);
-    /* It shortens the shutdown. */
+    /* A checkpoint now shortens the shutdown that follows. */
     pgsql_conn_query(session->conn, "CHECKPOINT");
     pgsql_session_disconnect(session);
     return rc;

@@ -61,7 +61,7 @@ bool pgsql_installation_is_unfit(const struct pgsql_paths *paths,
                  version, OLDEST, data > 0 ? ", and run pg_upgrade" : "");
         return true;
     }
-    /* Without it, each rewind becomes a full copy. */
+    /* Without pg_waldump, each rewind becomes a full copy. */
     if (paths->bin[0] == '\0' ||
         pgsql_paths_can(paths->bin, "pg_waldump", X_OK))
         return false;
@@ -69,7 +69,10 @@ bool pgsql_installation_is_unfit(const struct pgsql_paths *paths,
              "%s/pg_waldump is missing: install it (RHEL: dnf install "
              "postgresql-contrib)",
              paths->bin);
-    /* A database that the cluster already runs must not stay down for that. */
+    /*
+     * Only the first start is refused. A database that the cluster already runs
+     * must not stay down because pg_waldump is missing.
+     */
     if (!pgsql_paths_has(paths, "hotwarm.origin"))
         return true;
     ocf_log(paths->ocf, LOG_WARNING, "%s", why);

@@ -60,7 +60,7 @@ static const char overridden[] =
     "WHEN name IN ('listen_addresses', 'port') THEN setting <> wanted "
     "WHEN name = 'max_wal_senders' THEN setting::int < 20 AND source <> "
     "'default' "
-    /* This connection has its own value. */
+    /* The agent's session overrides this one, so the files are read. */
     "WHEN name = 'synchronous_commit' THEN %s AND (SELECT lower(f.setting) "
     "FROM pg_file_settings f WHERE f.name = 'synchronous_commit' "
     "ORDER BY seqno DESC LIMIT 1) NOT IN ('on', 'true', 'remote_apply') "
@@ -118,7 +118,11 @@ void pgsql_inventory_take(const struct database *database,
         paths.bin[0] = '\0';
     if (pgsql_installation_is_unfit(&paths, unfit))
         inventory_set(inventory->refusal, unfit);
-    /* Such a server does not count as the resource's, and would refuse the connection. */
+    /*
+     * A server on data that are too old never counts as the resource's, so
+     * `running` is not set for it yet. It would also refuse the agent's
+     * connection.
+     */
     if (pgsql_installation_has_old_data(&paths)) {
         inventory->running =
             pgsql_paths_process(&paths, "postmaster.pid", ".") != 0;

@@ -71,7 +71,7 @@ static void clear_environment(void)
         memcpy(name, environ[i], len);
         name[len] = '\0';
         if (unsetenv(name) == 0)
-            i = (size_t)-1; /* the entries have moved */
+            i = (size_t)-1; /* unsetenv has moved the entries: start again */
     }
 }
 

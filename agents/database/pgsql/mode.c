@@ -56,7 +56,12 @@ int pgsql_mode_apply(struct pgsql_session *session, unsigned delay_s,
         return 0;
     ocf_log(session->ocf, LOG_NOTICE, "restarting the standby, because %s",
             updates ? "a trial has begun or ended" : "its delay has changed");
-    /* Without a restartpoint to make, a shutdown records all that is replayed. The delay then hides none of that. */
+    /*
+     * If the shutdown has no restartpoint left to make, it records how far the
+     * server has replayed. So the agent makes that restartpoint now. Otherwise
+     * the delay could hide writes after the restart that the standby has
+     * already applied.
+     */
     if (delay_s > 0 && session->conn != NULL)
         pgsql_conn_query(session->conn, "CHECKPOINT");
     if (pgsql_session_shut_down(session) != OCF_SUCCESS ||

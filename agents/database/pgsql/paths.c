@@ -45,8 +45,10 @@ bool pgsql_paths_can(const char *directory, const char *name, int mode)
 
 static const char plain_default[] = "/var/lib/pgsql/data";
 
-/* How likely it is that the resource uses this directory. During a swap, the directory may
- * contain nothing but pgsql_tmp_hotwarm. */
+/*
+ * How likely it is that the resource uses this directory. While a copy is
+ * swapped in, the directory may contain nothing but pgsql_tmp_hotwarm.
+ */
 static int rank(const char *directory)
 {
     if (pgsql_paths_can(directory, "hotwarm.origin", F_OK) ||
@@ -319,7 +321,10 @@ int pgsql_paths_socket(const struct pgsql_paths *paths,
     return port != NULL ? atoi(port) : 0;
 }
 
-/* The pid alone proves nothing: it may have been reused. */
+/*
+ * The pid alone proves nothing, because another process may have got it since.
+ * So the working directory is compared too.
+ */
 int pgsql_paths_process(const struct pgsql_paths *paths, const char *pid_file,
                         const char *directory)
 {

@@ -29,7 +29,10 @@ int pgsql_promote_take_over(void *context, const char *node)
 
     if (rc == 0)
         rc = pgsql_slots_take_over(session, node);
-    /* After a restart, the server replays its WAL again. */
+    /*
+     * If it has copied slots, the server has restarted and replays its WAL
+     * again. `demote` waits for that.
+     */
     return rc == 0 && pgsql_slots_are_taken(session) ? pgsql_demote(session)
                                                      : rc;
 }
@@ -80,8 +83,12 @@ static int promote_in_place(struct pgsql_session *session)
     return pgsql_session_fail(session, "cannot query the server");
 }
 
-/* Commits wait for standbys only once the checkpointer has read the configuration, so
- * clients are admitted after it has answered. */
+/*
+ * Commits wait for standbys only once the checkpointer has read the
+ * configuration. A client that came earlier could commit without any standby.
+ * So the agent admits clients only after the checkpointer has answered a
+ * CHECKPOINT.
+ */
 static int promote_by_restart(struct pgsql_session *session,
                               enum pgsql_slots_need slots)
 {
@@ -105,8 +112,12 @@ static int promote_by_restart(struct pgsql_session *session,
     return 0;
 }
 
-/* In a step, the standbys connect at once, and the first commits wait for that. What is left of
- * the promotion would compete with them. Balancers and poolers are told only after it. */
+/*
+ * In a fast failover, the standbys connect at once, and the first commits wait
+ * for them. The rest of the promotion would compete with those standbys, so the
+ * agent pauses until one has caught up. It does not pause if there are
+ * balancers or poolers, because they are told only after the promotion.
+ */
 static void await_standby(struct pgsql_session *session)
 {
     uint64_t until_ms =
@@ -126,8 +137,12 @@ static void await_standby(struct pgsql_session *session)
         poll(NULL, 0, STANDBY_PAUSE_MS);
 }
 
-/* In data that an administrator copied, the role may be missing or have another password. A password policy
- * or somebody's open transaction would refuse the change on any node, and the server already serves. */
+/*
+ * Updates the replication role, which may be missing or have another password
+ * in data that an administrator has copied. If a password policy or somebody's
+ * open transaction prevents that, the promotion still succeeds: any other node
+ * would fail in the same way, and this server already serves.
+ */
 static int renew_role(struct pgsql_session *session)
 {
     struct pgsql_conn *conn = session->conn;
@@ -139,7 +154,7 @@ static int renew_role(struct pgsql_session *session)
                pgsql_session_fail(session, "repuser");
     ocf_log(session->ocf, LOG_WARNING, "cannot update the role of repuser: %s",
             pgsql_conn_error(conn));
-    /* So the monitors try again. */
+    /* Without this note, the next monitor tries the change again. */
     pgsql_paths_remove(&session->paths, PGSQL_FILE("key"));
     return pgsql_account_refuse(&session->paths, conn);
 }
@@ -187,7 +202,10 @@ static int make_writable(struct pgsql_session *session, uint64_t term)
     return 0;
 }
 
-/* A new timeline needs a new WAL segment. */
+/*
+ * A new timeline needs a new WAL segment, so a full disk can be the cause of a
+ * failure.
+ */
 int pgsql_promote(void *context, uint64_t term)
 {
     struct pgsql_session *session = context;

@@ -21,7 +21,11 @@ void pgsql_rebuild_allow_rewind(void *context, bool allowed)
         pgsql_paths_note(&session->paths, PGSQL_FILE("rewinds"), "planned\n");
 }
 
-/* The other site may have a timeline with the same number. A standby would stream it over its own WAL. */
+/*
+ * The copy must wait while a standby replicates from this server. It may bring
+ * a timeline of the other site that has the same number as the present one, and
+ * the standby would stream that over its own WAL.
+ */
 void pgsql_rebuild_hold_copy(void *context)
 {
     struct pgsql_session *session = context;
@@ -54,7 +58,10 @@ static const char *find_obstacle(const struct pgsql_session *session,
         return "the resource has rewind=false";
     if (!pgsql_installation_is_tested(&session->paths))
         return "a rewind is not tested on this version of PostgreSQL";
-    /* Without a source it stays unready, as with damaged WAL. */
+    /*
+     * A server that stays unready without a source, as it does with damaged
+     * WAL, would never report its position.
+     */
     if (session->unready)
         return "a rewind needs the server's position, but it accepts no "
                "connections";
@@ -69,7 +76,10 @@ static const char *find_obstacle(const struct pgsql_session *session,
 
 static int take_copy(struct pgsql_session *session, const char *node)
 {
-    /* Detects a dead source. primary_conninfo_opt can override these. */
+    /*
+     * The keepalives detect a dead source. primary_conninfo_opt can override
+     * them.
+     */
     char conninfo[PGSQL_SESSION_CONNINFO_BYTES + 64] =
         "keepalives_idle=5 keepalives_interval=3 keepalives_count=4 ";
     struct driver_status old = {.writable = false};
@@ -78,7 +88,11 @@ static int take_copy(struct pgsql_session *session, const char *node)
                                      .held = session->holds_copy};
     const bool planned =
         pgsql_paths_has(&session->paths, PGSQL_FILE("rewinds"));
-    /* After a start, the server accepts queries before it has replayed all that a rewind must undo. */
+    /*
+     * A rewind needs the final position. After a start, the server accepts
+     * queries before it has replayed all that the rewind must undo, so `demote`
+     * waits for the rest.
+     */
     int rc = planned ? pgsql_demote(session) : 0;
 
     if (rc != 0)
@@ -108,7 +122,10 @@ int pgsql_rebuild(void *context, const char *node,
     (void)ticket;
     if (!pgsql_session_find_paths(session))
         return 1;
-    /* A rewind takes two rounds: copy.h. */
+    /*
+     * A rewind takes two rounds: the first freezes the position, and the second
+     * runs the job (copy.h).
+     */
     while (rc == 0 && !pgsql_paths_has(&session->paths, PGSQL_FILE("fresh")))
         rc = take_copy(session, node);
     if (rc == 0)

@@ -96,7 +96,11 @@ static bool is_in_recovery(struct pgsql_libpq *conn)
     return standby != NULL && strcmp(standby, "on") == 0;
 }
 
-/* While a server that archives is promoted, its last segment is missing for a moment. */
+/*
+ * While a server that archives is promoted, its last segment is missing for a
+ * moment. So `of_primary` ignores the refusal of a source that is still in
+ * recovery, which would cause a needless copy.
+ */
 bool pgsql_receiver_is_refused(const struct pgsql_session *session,
                                const char *source, bool of_primary,
                                const char *slot,
@@ -111,7 +115,10 @@ bool pgsql_receiver_is_refused(const struct pgsql_session *session,
 
     if (conn == NULL)
         return origin == PGSQL_RECEIVER_OTHER;
-    /* A relay is always in recovery. */
+    /*
+     * The source is this site's relay, which is always in recovery. Its refusal
+     * has to count, or none ever would.
+     */
     if (pgsql_site_is_standby(session) && !pgsql_site_is_node(source))
         of_primary = false;
     early = of_primary && is_in_recovery(conn);
@@ -148,8 +155,13 @@ bool pgsql_receiver_is_abandoned(const struct pgsql_session *session,
            trouble[0] == '\0';
 }
 
-/* An author names one history, so positions that meet are right. A WAL receiver asks for the history file of
- * each later timeline, and a source that is a copy has only the newest ones. */
+/*
+ * An author names exactly one history, so if `theirs` includes `own`, that is
+ * proof. Otherwise the agent reads the source's history files. It also checks
+ * that the source has the file of the next timeline: a WAL receiver asks for
+ * the file of each later one, and a source that is itself a copy has only the
+ * newest ones.
+ */
 int pgsql_receiver_is_behind(void *context, const char *node,
                              const struct position *own,
                              const struct position *theirs)
@@ -276,7 +288,10 @@ static enum pgsql_receiver_origin compare_timeline(
                                        : PGSQL_RECEIVER_OTHER;
 }
 
-/* The standby may have received later timelines than it has replayed. */
+/*
+ * The standby may have received later timelines than it has replayed, so the
+ * history files of all of these are compared.
+ */
 enum pgsql_receiver_admission pgsql_receiver_admit(
     const struct pgsql_session *session, const char *source,
     const struct position *replayed)
@@ -295,7 +310,11 @@ enum pgsql_receiver_admission pgsql_receiver_admit(
         return PGSQL_RECEIVER_NO_CONFLICT;
     conn = connect_to(session, source, &origin, trouble);
     newest = newest_timeline(&session->paths);
-    /* A leader may still get other data before it opens. One that has offered them stays closed. */
+    /*
+     * A source that is still in recovery is not admitted, because it may get
+     * other data before it opens. The exception is one that has offered its
+     * data to this site, and so stays closed.
+     */
     if (conn == NULL || newest == 0 ||
         (session->site != SITE_TAKING && is_in_recovery(conn)) ||
         *pgsql_libpq_error(conn) != '\0')
@@ -395,8 +414,13 @@ static bool watch(const struct pgsql_session *session, uint64_t replayed,
     return true;
 }
 
-/* A second request would slow down the one for which a new primary's commits wait. This does not
- * end at the first sample that is streaming: so is a receiver until it is refused. */
+/*
+ * Gives a new WAL receiver time to connect before the agent asks the source why
+ * it does not stream. That second connection would slow down the first, for
+ * which a new primary's commits wait. The wait does not end at the first sample
+ * that shows streaming, because a receiver also shows that until the source
+ * refuses it.
+ */
 static bool let_connect(const struct pgsql_session *session, struct sample *now)
 {
     if (now->streaming || now->reloaded_ms >= CONNECT_MS)
@@ -405,7 +429,10 @@ static bool let_connect(const struct pgsql_session *session, struct sample *now)
     return take_sample(session->conn, now);
 }
 
-/* The connection still has the row of `now`. */
+/*
+ * Sets the trouble of a standby. It reads more columns of the query that made
+ * `now`, so no other query may run in between.
+ */
 static void diagnose(const struct pgsql_session *session,
                      const struct sample *now, uint64_t replayed,
                      struct driver_status *status)
@@ -418,7 +445,10 @@ static void diagnose(const struct pgsql_session *session,
     /* Over a slow link, one record may take longer than WATCH_MS. */
     bool arrives = pgsql_site_is_standby(session) &&
                    strcmp(event, "RecoveryWalStream") == 0;
-    /* The other site's lag is reported as such. */
+    /*
+     * A relay's lag is reported as that of its site, and a delayed standby lags
+     * on purpose.
+     */
     uint64_t mb = pgsql_site_is_node(status->source) || status->delay_s > 0
                       ? 0
                       : pgsql_conn_number(row, "behind") >> 20;
@@ -432,7 +462,11 @@ static void diagnose(const struct pgsql_session *session,
         snprintf(status->trouble, size,
                  "replay is paused: SELECT pg_wal_replay_resume()");
     } else if (!now->streaming && now->restores && now->replayed == replayed) {
-        /* The source has the WAL, and `follow` begins without the archive. */
+        /*
+         * The source has the WAL, but the server waits for the archive.
+         * `stopped` leads to another `follow`, which begins without
+         * restore_command.
+         */
         status->stopped = true;
         snprintf(status->trouble, size,
                  "restore_command does not answer: check the WAL archive");
@@ -440,7 +474,11 @@ static void diagnose(const struct pgsql_session *session,
                pgsql_receiver_is_refused(session, status->source, false, slot,
                                          &status->position, now->segment,
                                          error)) {
-        /* A missing slot must not cause a copy, so the slot is tried separately. */
+        /*
+         * The source has accepted a request without the slot, so only the slot
+         * is at fault. It is tried separately because `refused` would cause a
+         * copy.
+         */
         status->stopped = true;
         snprintf(status->trouble, size,
                  "%.200s: ALTER SYSTEM SET primary_slot_name = ''", error);
@@ -506,7 +544,11 @@ int pgsql_receiver_status(struct pgsql_session *session,
                              status->source, sizeof status->source))
         return 0;
     replayed = now.replayed;
-    /* `follow` removes the history files of timelines that have not been replayed. */
+    /*
+     * A conflict in a timeline that the standby has only received needs no
+     * copy. `stopped` leads to another `follow`, which removes the history
+     * files of such timelines.
+     */
     admission =
         pgsql_receiver_admit(session, status->source, &status->position);
     if (admission != PGSQL_RECEIVER_NO_CONFLICT) {
@@ -534,7 +576,12 @@ int pgsql_receiver_status(struct pgsql_session *session,
         route_check_source(session->database, address, status);
     pgsql_session_conninfo(session, status->source, session->database->self,
                            wanted);
-    /* The resident process of release 0.1.0 outlasts an upgrade, and would take this out again. */
+    /*
+     * A connection string without this option is accepted. The resident process
+     * of release 0.1.0 outlasts an upgrade, and writes the string without it.
+     * If monitors put it back, the standby would be disconnected every few
+     * seconds.
+     */
     static const char added[] = " tcp_user_timeout=5000";
     char *at = strstr(wanted, added);
 

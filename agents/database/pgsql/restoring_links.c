@@ -51,8 +51,12 @@ static bool make_place(const char *location, char place[PATH_MAX])
     return fclose(list) == 0;
 }
 
-/* The server first creates LOCATION/PG_VERSION_CATALOG, which `symlink` does for the copy. It names all else
- * relative to its data directory. */
+/*
+ * The server first creates LOCATION/PG_VERSION_CATALOG, which is the original
+ * database's directory. So this skips that call, and `symlink` creates the
+ * copy's own directory. The server names all other directories relative to its
+ * data directory.
+ */
 int mkdir(const char *path, mode_t mode)
 {
     return fnmatch("/*/PG_+([0-9])_+([0-9])", path, FNM_EXTMATCH) == 0

@@ -13,7 +13,10 @@
 enum {
     MB = 1 << 20,
     DEFAULT_MB = 1024, /* as in `hotwarm-postgresql run` */
-    /* Or a tenth of the disk. The precondition disk-space then still holds. */
+    /*
+     * The reserve is at most a tenth of the disk. With that much free, the
+     * precondition disk-space still holds.
+     */
     RESERVE_MB = 10 * 1024,
     SWITCHOVER_MB = 64, /* a shutdown must not remove what the standbys need */
     LAG_FACTOR = 8,
@@ -57,7 +60,11 @@ static int64_t read_mb(const struct pgsql_conn *conn, const char *column)
     return size >= 0 && size <= INT32_MAX ? (int64_t)size : -1;
 }
 
-/* Free space changes all the time, and the setting should not. */
+/*
+ * Returns a value just below `bound`, and keeps `now` if that is close enough.
+ * The free space changes all the time, and each monitor would otherwise change
+ * the setting.
+ */
 static int64_t steady(int64_t bound, int64_t now)
 {
     return now <= bound && now >= bound - bound / 8 ? now : bound - bound / 16;
@@ -115,7 +122,10 @@ static const char *name_limit(const struct limits *limits)
 
 /* --- the members --- */
 
-/* A rewind needs the source's WAL from the fork. It has the earlier WAL itself. */
+/*
+ * How many bytes of this server's WAL the member needs. A diverged member needs
+ * them from the fork on: for its rewind, it has the earlier WAL itself.
+ */
 static int64_t measure(const struct position *own,
                        const struct retention_member *member, uint64_t oldest)
 {
@@ -161,7 +171,10 @@ static int64_t choose(const struct retention *retention,
 
 /* --- the setting --- */
 
-/* Only a checkpoint removes WAL. It goes on without this connection. */
+/*
+ * Starts a checkpoint, because only that removes WAL. The agent does not wait
+ * for it: the checkpoint goes on after the connection is closed.
+ */
 static void free_space(const struct pgsql_session *session)
 {
     char why[PGSQL_CONN_WHY_BYTES];
@@ -178,7 +191,10 @@ static void change(struct pgsql_session *session, struct limits *limits,
     const bool overrides = mb != limits->configured;
     const int64_t before = limits->now;
 
-    /* An earlier monitor may have ended before its reload. */
+    /*
+     * Even if the file needs no change, the server may need a reload, because
+     * an earlier monitor may have ended between the two.
+     */
     if (!pgsql_standby_settings_keep_wal(session, overrides ? mb : -1) &&
         (overrides ? mb == before : !limits->overridden))
         return;

@@ -76,7 +76,11 @@ static int copy_part(int from, int to, off_t offset, off_t length)
     return 0;
 }
 
-/* A sparse file may go only when its parts are on the disk in their new place. */
+/*
+ * Replaces the sparse files with links to the patched ones. It flushes those
+ * first, because after a power cut the sparse files would be the only source of
+ * the patches.
+ */
 static int link_batch(struct patcher *patcher)
 {
     char path[PATH_BYTES], spare[PATH_BYTES], *name;
@@ -226,7 +230,10 @@ static uint32_t crc32c(const unsigned char *bytes, size_t len)
     return ~crc;
 }
 
-/* The checksum's place depends on the version. */
+/*
+ * The checksum's place depends on the version, so this searches for the offset
+ * at which the checksum matches.
+ */
 static bool disguise(unsigned char control[CONTROL_BYTES], uint64_t lsn)
 {
     const uint32_t timeline = 0x7FFFFFFF; /* as in hotwarm-postgresql-rewind */

@@ -34,8 +34,11 @@
  * Returns an enum ocf_exit, with a reason. */
 int pgsql_rewind_finish(const struct pgsql_paths *paths);
 
-/* Puts the job's pg_control on that timeline, with data that end at `lsn`. If that fails, the job rewinds
- * only what it can without. */
+/*
+ * Puts the job's pg_control on a timeline that no server has (see above), with
+ * data that end at `lsn`. If that fails, the job can rewind only data that need
+ * no such disguise.
+ */
 void pgsql_rewind_disguise(const struct pgsql_paths *paths, uint64_t lsn);
 
 #endif

@@ -41,7 +41,10 @@ static const char *find_cause(const char *text)
     return found + strspn(found, " ");
 }
 
-/* Any other command is passed in a file. Short ones also run on a full disk. */
+/*
+ * A command that is long, or has several lines, is passed in a file. A short
+ * one is passed directly, so that it also runs on a full disk.
+ */
 static int run(const struct pgsql_paths *paths, const char *command)
 {
     struct buf line = {0};

@@ -12,8 +12,11 @@ int pgsql_script_run(const struct pgsql_paths *paths,
 #define PGSQL_SCRIPT(paths, ...)                                               \
     pgsql_script_run(paths, (const char *const[]){__VA_ARGS__, NULL})
 
-/* Runs a command that changes nothing: COMMAND BINDIR DATADIR ARGUMENT. Its last line on stderr is in
- * answer->line. False if it fails. */
+/*
+ * Runs COMMAND BINDIR DATADIR ARGUMENT directly, without hotwarm-program, and
+ * sets no reason. Its last line on stderr is in answer->line. False if it
+ * fails.
+ */
 bool pgsql_script_ask(const struct pgsql_paths *paths, const char *command,
                       const char *argument, struct launch *answer);
 

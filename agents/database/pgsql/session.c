@@ -27,7 +27,8 @@
 #include "lib/mem.h"
 
 enum {
-    UNREADY_MS = 2000, /* of waiting for WAL make a standby unready */
+    /* A standby counts as unready after it has waited this long for WAL. */
+    UNREADY_MS = 2000,
     READY_MS = UNREADY_MS + 1000,
     RESTART_MS = 10000,
     SENDERS_MS = 5000,
@@ -319,7 +320,10 @@ int pgsql_session_restart(struct pgsql_session *session)
 
 /* --- settings --- */
 
-/* Looks first: ALTER SYSTEM flushes several times, for which clients would wait in a failover. */
+/*
+ * Checks first whether the file has the value already. ALTER SYSTEM flushes
+ * several times, and in a failover clients would wait for that.
+ */
 bool pgsql_session_set(struct pgsql_session *session, const char *name,
                        const char *value)
 {
@@ -339,7 +343,11 @@ bool pgsql_session_set(struct pgsql_session *session, const char *name,
     return good;
 }
 
-/* A file may get an error between the check and the signal, so both are repeated. */
+/*
+ * Somebody may put an error into a file between the check and the signal, and
+ * the server then ignores the reload. So both are repeated until the server has
+ * read the files.
+ */
 bool pgsql_session_reload(struct pgsql_session *session)
 {
     struct pgsql_conn *conn = session->conn;
@@ -362,8 +370,12 @@ bool pgsql_session_reload(struct pgsql_session *session)
 
 /* --- other nodes --- */
 
-/* A login trigger's commit would wait for the standby that is trying to connect. The server would
- * compile pg_rewind's query for the files, which is slow, and fails if LLVM does not fit. */
+/*
+ * Without the first option, a login trigger's commit would wait for the very
+ * standby that is trying to connect. Without the second, the server would
+ * compile pg_rewind's query for the files, which is slow, and fails if LLVM
+ * does not fit.
+ */
 #define COPY_OPTIONS "-csynchronous_commit=local -cjit=off"
 
 /* The defaults for clients must not fail a query: a standby refuses all serializable ones. */
@@ -386,7 +398,10 @@ int pgsql_session_append_options(const struct pgsql_session *session,
     bool numeric =
         strchr(address, ':') != NULL || inet_pton(AF_INET, address, &ipv4) == 1;
 
-    /* The link encrypts. Its replies may queue behind much WAL. */
+    /*
+     * The link between the sites encrypts by itself. The time-out is long,
+     * because a reply may queue behind much WAL on that link.
+     */
     if (pgsql_site_is_node(node))
         return snprintf(text + len, room,
                         "sslmode=disable gssencmode=disable "
@@ -398,7 +413,10 @@ int pgsql_session_append_options(const struct pgsql_session *session,
                     node, host + strlen(mark));
 }
 
-/* Earlier versions of the agent did not pass cluster_name on the command line. */
+/*
+ * Whether the running server has this cluster_name on its command line. A
+ * server that an earlier version of the agent has started lacks it.
+ */
 static bool has_name(const struct pgsql_paths *paths, const char *name)
 {
     static char text[PGSQL_PATHS_CONF_BYTES];
@@ -417,9 +435,13 @@ static int make_conninfo(const struct pgsql_session *session, const char *node,
     char name[PGSQL_SESSION_NAME_MAX + 32] = "";
     bool streams = strcmp(as, session->database->self) == 0;
     bool relays = streams && pgsql_site_is_node(node);
-    /* Only a standby gets the short timeout: a copy may stall for longer, and a shutdown ends
-     * its senders. The WAL receiver ignores connect_timeout, and TCP alone would try a primary behind
-     * a closed filter again only after 7, 15 and 31 s. */
+    /*
+     * Only a standby gets the short wal_sender_timeout. A copy may stall for
+     * longer, and cannot hold up a shutdown, because the agent then ends its
+     * WAL senders. tcp_user_timeout is set because the WAL receiver ignores
+     * connect_timeout. TCP alone would try a primary behind a closed filter
+     * again only after 7, 15 and 31 s.
+     */
     const char *options = streams
                               ? "-cwal_sender_timeout=5s tcp_user_timeout=5000"
                               : "'" COPY_OPTIONS QUERY_OPTIONS "'";
@@ -441,7 +463,11 @@ static int make_conninfo(const struct pgsql_session *session, const char *node,
         ocf_text(session->ocf, PGSQL_REPUSER), name, session->paths.data,
         options);
     len += pgsql_session_append_options(session, node, address, text);
-    /* The link's options have replaced them, and end the text. */
+    /*
+     * The link's `options` replace the earlier ones, so QUERY_OPTIONS has to be
+     * added again. They are the end of the text, so it goes before the last
+     * quote.
+     */
     if (!streams && pgsql_site_is_node(node)) {
         const size_t quote = strlen(text) - 1;
 
@@ -460,7 +486,7 @@ void pgsql_session_conninfo(const struct pgsql_session *session,
                   text);
 }
 
-/* A copy's connection string is the longest. */
+/* It is enough to check a copy's connection string, which is the longest. */
 int pgsql_session_check_options(const struct pgsql_session *session)
 {
     const struct nodes *links = &session->database->links;
@@ -493,7 +519,11 @@ struct pgsql_libpq *pgsql_session_connect_to(
     pgsql_session_conninfo(session, node, "hotwarm", conninfo);
     conn =
         pgsql_libpq_open(conninfo, replication, paths->dir.uid, until_ms, why);
-    /* The message is in the server's language, so any refusal counts. */
+    /*
+     * The message is in the server's language, so the agent cannot recognize a
+     * wrong password. It tries the previous one after any refusal by the
+     * server.
+     */
     if (conn != NULL || strstr(why, ":  ") == NULL ||
         !pgsql_account_use_old_password(paths))
         return conn;

@@ -41,7 +41,7 @@ struct pgsql_session {
     bool has_slots;       /* it has fetched all that the previous primary had */
     bool flushed;         /* driver.flush */
     bool drained;         /* driver.drain has shut the server down */
-    struct guard *logins; /* refused since then; else NULL */
+    struct guard *logins; /* refuses logins since that shutdown; else NULL */
     struct buf senders;   /* of pgsql_session_node_senders */
     uint64_t loaded;      /* changes with each reload; set by upkeep */
     struct pgsql_conn *conn;

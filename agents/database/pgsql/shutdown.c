@@ -53,7 +53,10 @@ void pgsql_shutdown_prepare(struct pgsql_session *session)
     bool archives = PGSQL_CONN_HOLDS(
         session->conn, "current_setting('archive_mode') <> 'off'");
 
-    /* After the restart, nothing else shows that an administrator has promoted it. */
+    /*
+     * Notes that an administrator has promoted this server by hand. After the
+     * restart as a standby, nothing else would show that.
+     */
     if (pgsql_status_read(session, &status) == 0 && status.stray)
         pgsql_paths_note(&session->paths, PGSQL_FILE("stray"),
                          status.position.parts[0].author);
@@ -64,7 +67,10 @@ void pgsql_shutdown_prepare(struct pgsql_session *session)
                      session->paths.data, PGSQL_SCRIPT_ARCHIVE_S);
 }
 
-/* The shutdown checkpoint follows every commit. */
+/*
+ * The shutdown checkpoint comes after the last commit. So a standby that has
+ * received it has every write.
+ */
 static bool has_shutdown_checkpoint(const struct pgsql_session *session,
                                     struct pgsql_libpq *standby)
 {
@@ -81,9 +87,13 @@ static bool has_shutdown_checkpoint(const struct pgsql_session *session,
            strcmp(answer, "t") == 0;
 }
 
-/* A server that shuts down starts a process for each new connection, only to refuse it after the
- * TLS handshake, and does not exit before those have. Unless it listens on all addresses, another
- * program may have the same port. */
+/*
+ * Makes the packet filter refuse new connections, which would delay the
+ * shutdown: the server starts a process for each, only to refuse it after the
+ * TLS handshake, and does not exit before those have. This is done only if the
+ * server listens on all addresses, because otherwise another program may use
+ * the same port.
+ */
 static void refuse_logins(struct pgsql_session *session)
 {
     unsigned port = (unsigned)ocf_number(session->ocf, PGSQL_PGPORT);
@@ -125,7 +135,11 @@ bool pgsql_shutdown_close_early(void *context, struct position *last)
 
     if (!is_primary(session) || !pgsql_installation_is_tested(&session->paths))
         return false;
-    /* Otherwise the other site may have to fetch, for which this server must run. */
+    /*
+     * The server shuts down early only if the other site streams with little
+     * lag. Otherwise that site may have to fetch the last WAL, for which this
+     * server must run.
+     */
     if (!PGSQL_CONN_HOLDS(
             session->conn,
             "EXISTS (SELECT FROM pg_stat_replication WHERE application_name = "
@@ -140,8 +154,11 @@ bool pgsql_shutdown_close_early(void *context, struct position *last)
     return control.state == SHUT_DOWN;
 }
 
-/* A shutdown waits for a standby that has just died, until its WAL sender times out. This spends
- * that time while the server still serves. */
+/*
+ * Waits until each streaming standby has the present WAL. If one has just died,
+ * a shutdown would wait until its WAL sender times out. Here that time passes
+ * while the server still serves its clients.
+ */
 static void await_senders(struct pgsql_session *session)
 {
     const uint64_t until_ms =
@@ -186,9 +203,15 @@ bool pgsql_shutdown_drain(void *context, const char *node)
         budget_within_ms(session->database, BUDGET_WAIT, STANDBY_MS), why);
     if (standby == NULL)
         return false;
-    /* The copy of a slot that was dropped just now must not return. */
+    /*
+     * Brings the stored copies up to date. Otherwise the successor would
+     * restore a slot that was dropped just now.
+     */
     pgsql_slot_copies_store(session);
-    /* Slots are copied from the old primary when it runs again. */
+    /*
+     * A primary with slots is not drained, because its successor can copy them
+     * only after it runs again as a standby.
+     */
     if (PGSQL_CONN_HOLDS(session->conn,
                          "NOT EXISTS (SELECT FROM pg_replication_slots "
                          "WHERE " PGSQL_SLOT_OF_USER ")")) {

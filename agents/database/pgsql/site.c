@@ -16,8 +16,11 @@ static int64_t value_of(const struct pgsql_conn *conn, const char *name)
                : -1;
 }
 
-/* The age of the newest commit would also count the time for which the primary was idle. So a relay
- * that has reached `theirs` takes that of the newest message. */
+/*
+ * The lag in time is the age of the newest replayed commit. But that would also
+ * count the time for which the primary was idle. So a relay that has reached
+ * `theirs` uses the age of the newest message from its source.
+ */
 void pgsql_site_measure(void *context, const struct position *theirs,
                         struct site_lag *lag)
 {

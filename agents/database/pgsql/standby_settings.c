@@ -16,8 +16,11 @@ static const struct setting {
 } timeout = {"wal_receiver_timeout", "10s", "10000000us"},
   zeros = {"wal_init_zero", "off", "of"};
 
-/* Before version 17, ALTER SYSTEM accepts only a name that the session knows. A value in the session
- * would hide the file's from the rest of this action. */
+/*
+ * Before version 17, ALTER SYSTEM accepts only a name that the session knows,
+ * so SET introduces it first. It uses DEFAULT, because a value in the session
+ * would hide the file's value from the rest of this action.
+ */
 static bool alter(struct pgsql_conn *conn, const char *prefix, const char *name,
                   const char *value)
 {
@@ -39,7 +42,11 @@ static bool apply(struct pgsql_session *session, const struct setting *setting,
     char theirs[VALUE_BYTES];
     bool saved, same, ours, good;
 
-    /* After a syntax error in postgresql.conf, the server does not read this file. */
+    /*
+     * After a syntax error in postgresql.conf, the server does not read
+     * postgresql.auto.conf, and the query finds no lines. The agent then
+     * changes nothing, because it cannot see the administrator's value.
+     */
     if (!pgsql_conn_query(
             conn,
             "SELECT count(*) AS lines, coalesce((array_agg(setting ORDER BY "
@@ -107,7 +114,10 @@ bool pgsql_standby_settings_are_outgrown(const struct pgsql_session *session)
                             pgsql_conn_text(session->conn, "limits"), &launch);
 }
 
-/* The script wants every limit, and takes the first value of each. */
+/*
+ * The script needs a value for every limit, and takes the first one that it
+ * finds for each. So `name` comes first, and the others are too high to matter.
+ */
 bool pgsql_standby_settings_need(const struct pgsql_paths *paths,
                                  const char *name, long value)
 {

@@ -35,8 +35,12 @@
 /* Overrides wal_init_zero until the next monitor. The server must then reload. */
 void pgsql_standby_settings_join(struct pgsql_session *session);
 
-/* For a monitor, because each change flushes ten times, and clients wait during a change of roles.
- * True: the server must reload. A failure is logged, and the next call completes the change. */
+/*
+ * Sets or ends the overrides for the server's role. Only a monitor calls it,
+ * because each change flushes ten times, and during a change of roles clients
+ * would wait for that. True: the server must reload. A failure is logged, and
+ * the next call completes the change.
+ */
 bool pgsql_standby_settings_apply(struct pgsql_session *session, bool standby);
 
 /* The same for wal_keep_size. A negative `mb` ends the override. */

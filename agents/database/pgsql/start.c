@@ -249,7 +249,10 @@ static void add_required(const struct ocf *ocf, struct argv *argv)
 {
     static const char *const always[] = {
         "hot_standby=on", "wal_log_hints=on", "full_page_writes=on",
-        /* It would restart as a primary without the replica group knowing. */
+        /*
+         * After a crash, it would restart as a primary without the replica
+         * group knowing.
+         */
         "restart_after_crash=off", "recovery_min_apply_delay=0",
         "recovery_target_timeline=latest",
         /* A restore may have left these in the configuration. */
@@ -317,7 +320,11 @@ void pgsql_start_find_log(const struct ocf *ocf,
              *given != '\0' ? given : find_debian_log(paths, debian));
 }
 
-/* Only a major upgrade needs the file, and refuses without it. */
+/*
+ * Starts hotwarm-program, or gives the running one a new command line
+ * (PGSQL_START_COMMAND). A first start ignores a failure to create that file:
+ * only a major upgrade needs it, and refuses to begin without it.
+ */
 static int host_server(const struct ocf *ocf, const struct program *program,
                        bool hosted)
 {

@@ -59,7 +59,11 @@ int pgsql_status_position(struct pgsql_session *session,
 #define INITDB_OID                                                             \
     "least(16383, (SELECT oid FROM pg_language WHERE lanname = 'plpgsql'))"
 
-/* pg_depend finds most kinds of object. pg_prepared_xacts is empty on a standby. */
+/*
+ * Whether a database has any object that initdb did not create. pg_depend finds
+ * most kinds. Prepared transactions are found in pg_twophase, because
+ * pg_prepared_xacts is empty on a standby.
+ */
 static const char user_objects[] =
     "SELECT (EXISTS (SELECT FROM pg_depend WHERE objid > " INITDB_OID ") OR "
     "EXISTS (SELECT FROM pg_class WHERE oid > " INITDB_OID ") OR "

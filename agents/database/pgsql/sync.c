@@ -64,7 +64,11 @@ static void format_names(const struct pgsql_session *session,
         if (!member->counts ||
             strcmp(member->name, session->database->self) == 0)
             continue;
-        /* The record may still rely on an acknowledgement. */
+        /*
+         * A member with `nosync` is left out of the list. But the record may
+         * still rely on an acknowledgement, so commits must wait even if no
+         * other member remains.
+         */
         strict = strict || member->nosync;
         if (member->nosync)
             continue;
@@ -114,7 +118,10 @@ static int hold_with(struct pgsql_session *session, struct pgsql_conn *probe)
     return waits ? 0 : 1;
 }
 
-/* A server that has no connection left for the probe stays as it is. */
+/*
+ * If the server has no connection left for the probe, the agent changes
+ * nothing, and returns EBUSY.
+ */
 static int hold_commits(struct pgsql_session *session)
 {
     char why[PGSQL_CONN_WHY_BYTES] = "";
@@ -147,7 +154,11 @@ static bool only_adds(const char *old, const char *names)
     return strcmp(old, ")") == 0;
 }
 
-/* Checks both the value in effect and the one in the file, if a reload would apply that. */
+/*
+ * The list is set unless it is both in effect and in the file. Otherwise a
+ * later reload could bring back an old list. A file that a reload would ignore
+ * does not count.
+ */
 int pgsql_sync_set(void *context, const struct driver_sync *members)
 {
     struct pgsql_session *session = context;
@@ -190,8 +201,11 @@ int pgsql_sync_set(void *context, const struct driver_sync *members)
             !pgsql_session_reload(session))
             return pgsql_session_change_failed(
                 session, "cannot set synchronous_standby_names");
-        /* The held commits are released by the next reply, which an idle standby sends only
-         * once a second. */
+        /*
+         * The held commits are released by a standby's next reply, and an idle
+         * standby replies only once a second. A new WAL record makes it reply
+         * at once.
+         */
         if (primary && names[0] != '\0')
             pgsql_conn_query(
                 conn, "SELECT pg_logical_emit_message(true, 'hotwarm', '')");

@@ -23,7 +23,11 @@
 #include "agents/database/report/details.h"
 #include "agents/database/support/run_dir.h"
 
-/* The status depends on this: it logs in to the source, and data with slots are not empty. */
+/*
+ * This work comes before the status, which depends on it: reading the status
+ * logs in to the source, and stale slots would keep the data from counting as
+ * empty.
+ */
 static int tend_before(struct pgsql_session *session)
 {
     const struct pgsql_paths *paths = &session->paths;
@@ -50,15 +54,23 @@ static int tend_before(struct pgsql_session *session)
         pgsql_pgbouncer_tend(session);
     if (primary)
         return 0;
-    /* Its last changes as a primary, before the next one looks for its slots. */
+    /*
+     * Reports the slots that were created or dropped in this node's last
+     * moments as a primary. Otherwise the next primary would look for a dropped
+     * slot, and report it as lost.
+     */
     if (pgsql_start_was_primary(paths))
         pgsql_slots_list(session);
     pgsql_slots_drop_stale(session);
     return 0;
 }
 
-/* Replay waits only at a commit. Without an earlier one to wait at, the standby would take the lock of a
- * DROP TABLE at once, and nobody could read that table. */
+/*
+ * Makes the primary commit an empty transaction, because a delayed replay waits
+ * only at a commit. Without an earlier commit to wait at, the standby would
+ * take the lock of a DROP TABLE at once, and nobody could read that table
+ * during the delay.
+ */
 static void commit_on_primary(const struct pgsql_session *session,
                               const char *source)
 {
@@ -84,7 +96,7 @@ static void tend_after(struct pgsql_session *session,
     } else if (status->source[0] != '\0' && status->trouble[0] == '\0') {
         pgsql_restoring_resume(session, status);
         pgsql_slots_follow(session, status->source);
-        /* After each reload, and 60 times in each delay. */
+        /* The note changes after each reload, and 60 times in each delay. */
         if (status->delay_s > 0 &&
             run_dir_note(session->ocf, "committed", "%" PRIu64,
                          session->loaded +
@@ -103,8 +115,12 @@ static void tend_after(struct pgsql_session *session,
     }
 }
 
-/* The data are in one of initdb's databases, or were loaded while the cluster did not run the server. Other
- * nodes may need them, so this precedes their first report. */
+/*
+ * A server that was started as blank (mode.h) turns out to have data. They are
+ * in one of initdb's databases, or were loaded while the cluster did not run
+ * the server. Other nodes may need to copy them, so the server has to listen
+ * before the agent first reports them.
+ */
 static int listen_after_all(struct pgsql_session *session,
                             struct driver_status *status)
 {

@@ -9,7 +9,10 @@
 
 #include "agents/database/driver.h"
 
-/* Implements driver.status: connects, and does that work around pgsql_status_read. */
+/*
+ * The work of driver.monitor: connects, and does that upkeep around
+ * pgsql_status_read.
+ */
 int pgsql_upkeep_and_report(void *context, struct driver_status *status);
 
 #endif

@@ -53,7 +53,11 @@ bool pgsql_versions_read(const struct ocf *ocf, struct pgsql_versions *versions)
         strcmp(pgdata, read.used.data) != 0 &&
         (read.other.number[0] == '\0' || *pgdata != '\0'))
         return false;
-    /* A disk that is not mounted must not bring the other version back. */
+    /*
+     * Once only one version is left, the file stops counting if its data are
+     * gone. During an upgrade it still counts, because a disk that is not
+     * mounted must not bring the other version back.
+     */
     if (read.other.number[0] == '\0' && access(read.used.data, F_OK) != 0)
         return false;
     *versions = read;

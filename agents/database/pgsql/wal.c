@@ -65,7 +65,10 @@ static uint64_t end_in_page(const char *hex, uint64_t lsn)
     return lsn + PAGE_BYTES;
 }
 
-/* A source splits a record only between pages. */
+/*
+ * A source splits a record only between pages. So received WAL that ends within
+ * a page ends with a whole record.
+ */
 uint64_t pgsql_wal_whole_end(struct pgsql_conn *conn, unsigned timeline,
                              uint64_t lsn)
 {
@@ -107,7 +110,10 @@ bool pgsql_wal_crosses_segment(struct pgsql_conn *conn,
                lsn;
 }
 
-/* A recycled segment has old pages under a new name. */
+/*
+ * The file's name is no proof, because a recycled segment has old pages under a
+ * new name. So the address in the page header is checked.
+ */
 static bool is_in_segment(DIR *dir, const char *name, uint64_t page)
 {
     uint64_t address, size;
