@@ -106,8 +106,12 @@ static bool read_gtid(const unsigned char *event, size_t length,
     return true;
 }
 
-/* Whether the history has the write at that offset. A full position has forgotten its oldest authors. It has
- * their writes if it has a later one of that domain. `proofs` keeps the offset of that, for each domain. */
+/*
+ * Whether the history has the write at that offset. A full position has
+ * forgotten its oldest authors. The history has such an author's write if it
+ * has a later write of the same domain. `proofs` remembers the offset of that
+ * later write for each domain.
+ */
 static bool is_shared(const struct mysql_binlog *log, size_t at,
                       struct position_part gtid, const struct position *history,
                       size_t proofs[POSITION_AUTHORS])
@@ -160,8 +164,11 @@ void mysql_binlog_scan_mariadb(struct mysql_binlog *log,
         const unsigned char *event = log->bytes + at;
         struct position_part gtid;
 
-        /* Encrypted events are valid only at their offset, so the file is saved whole. Its
-         * name may recur after a cut. */
+        /*
+         * Encrypted events are valid only at their offset, so the file is saved
+         * whole. The saved file is named by its time and size, because a cut
+         * log can get the same file name again.
+         */
         if (event[TYPE_AT] == MARIADB_ENCRYPTION) {
             log->encrypted = true;
             log->tail = at;
@@ -239,7 +246,11 @@ static uint64_t gtid_number(const unsigned char *event, size_t length,
     return read64(event + NUMBER_AT);
 }
 
-/* With GTIDs, the server lets no statement change both kinds of table. */
+/*
+ * Whether the event changes rows. With GTIDs, the server lets no statement
+ * change both a transactional table and another one, so each such event after
+ * BEGIN can be rolled back.
+ */
 static bool is_change(const unsigned char *event, size_t length)
 {
     static const unsigned char types[] = {
@@ -385,7 +396,10 @@ static bool take_word(const char **text, const char *word)
     return true;
 }
 
-/* An event has one statement. MariaDB's ANALYZE without TABLE runs an UPDATE or a DELETE. */
+/*
+ * An event has only one statement, so its first words decide. ANALYZE counts
+ * only with TABLE: without that, MariaDB runs an UPDATE or a DELETE.
+ */
 bool mysql_binlog_is_harmless(const char *info)
 {
     const char *text = skip_schema(info);
@@ -395,8 +409,11 @@ bool mysql_binlog_is_harmless(const char *info)
             (take_word(&text, "TABLE") || take_word(&text, "TABLES")));
 }
 
-/* A scan from the beginning would read up to a gigabyte. From the end, an event is recognized by its
- * length and its end, which agree with its offset. */
+/*
+ * Searches backwards, because a scan from the beginning would read up to a
+ * gigabyte. An event is recognized by its header, in which the length and the
+ * end agree with its offset.
+ */
 int64_t mysql_binlog_last_commit_ms(const struct mysql_binlog *log)
 {
     static const unsigned char types[] = {XID, QUERY, COMPRESSED, MARIADB_GTID};

@@ -19,8 +19,12 @@
 /* The magic and the first event's header. A file must be longer. */
 enum { MYSQL_BINLOG_HEADER_BYTES = 23 };
 
-/* It changes nothing, and can be cut off: crash recovery would log a DROP TABLE again. No other name can follow
- * RESTRICT. */
+/*
+ * MariaDB's probe is a statement that changes nothing, and that the agent can
+ * cut off the log (tail.h). DROP TABLE would not do, because crash recovery
+ * would log it again. RESTRICT ends the list of names, so a statement that
+ * begins with this text drops nothing else.
+ */
 #define MYSQL_BINLOG_MARIADB_PROBE                                             \
     "DROP VIEW IF EXISTS mysql.hotwarm_nothing RESTRICT"
 

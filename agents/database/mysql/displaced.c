@@ -18,7 +18,11 @@ static uint64_t head_number(const struct position *position, const char *author)
     return head != NULL ? head->last : 0;
 }
 
-/* A full position has forgotten its oldest authors. */
+/*
+ * Whether the base may include this write of a standby, which was then adopted.
+ * A full position has forgotten its oldest authors, so their absence proves
+ * nothing.
+ */
 static bool may_be_adopted(const struct position *base,
                            const struct position_part *write)
 {
@@ -43,7 +47,11 @@ static int postpone(const struct mysql_session *session, const char *why)
         "cannot examine a statement that was logged on a standby yet: %s", why);
 }
 
-/* Replay of a relay log after a crash has that error too (relay_log.h). */
+/*
+ * Whether replay has stopped because a GTID's number was taken. The recovery of
+ * a relay log after a crash has that error too (relay_log.h), and does not
+ * count: it runs without GTIDs.
+ */
 static bool may_have_collided(struct mysql_conn *conn)
 {
     return !mysql_source_query(conn) ||
@@ -51,7 +59,11 @@ static bool may_have_collided(struct mysql_conn *conn)
             strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") != 0);
 }
 
-/* A node reports the position of a copy before it replicates. */
+/*
+ * Whether the write is newer than the node's last report. It then cannot have
+ * come with a copy, because a node reports the position of a copy before it
+ * replicates.
+ */
 static bool is_after_report(const struct record_node *node,
                             const struct position_part *write)
 {
@@ -74,7 +86,10 @@ static int examine(const struct mysql_session *session,
     if (!logged &&
         !is_after_report(record_get(&record, session->database->self), write))
         return 0;
-    /* Whatever the active site's primary logs in its term is history. */
+    /*
+     * Whatever the active site's primary logs in its term belongs to the
+     * history, whichever server_id it has.
+     */
     const bool of_primary =
         !site_is_standby(&record) &&
         (strcmp(record.primary, session->database->self) == 0 ||
@@ -82,7 +97,10 @@ static int examine(const struct mysql_session *session,
 
     if (record.term == 0 || of_primary || may_be_adopted(&record.base, write))
         return 0;
-    /* The same backup could replay that write again. */
+    /*
+     * If the data came from copy_command, that backup must not be restored
+     * again, because it could replay the same write.
+     */
     return mysql_backup_note_refusal(session->ocf) != 0 ||
            mysql_errant_note_gap(session->ocf, write->author, write->last) != 0;
 }

@@ -134,7 +134,12 @@ int mysql_errant_note_filter(const struct ocf *ocf,
     return mysql_paths_write(ocf, MYSQL_IN_DATA, FILTERED, filter);
 }
 
-/* The executed GTIDs are read first, because replication goes on. The baseline covers the own UUID. */
+/*
+ * Whether the server has GTIDs that it neither had before nor received.
+ * Replication goes on, so the executed GTIDs are read first: in the other
+ * order, a write that arrives in between would look unreceived. The server's
+ * own UUID is left out, because the baseline covers it.
+ */
 static bool has_unreceived(struct mysql_conn *conn, const char *followed)
 {
     const char *before = strchr(followed, ' ');
@@ -268,7 +273,11 @@ int mysql_errant_retire(const struct ocf *ocf, const struct mysql_conn *conn,
     return mysql_paths_write(ocf, MYSQL_IN_RUN, RETIRED, text);
 }
 
-/* The baseline may be from before a restart. The new UUID has not been promoted then. */
+/*
+ * The baseline may name the UUID from before a restart. It then moves to the
+ * new UUID, with the number 0: that one has not been promoted, so each of its
+ * writes is errant.
+ */
 void mysql_errant_after_drop(const struct ocf *ocf, struct mysql_conn *conn)
 {
     struct position baseline, now = {0};
@@ -281,7 +290,11 @@ void mysql_errant_after_drop(const struct ocf *ocf, struct mysql_conn *conn)
     write_baseline(ocf, &now);
 }
 
-/* They follow the term's mark, as a primary's writes do. */
+/*
+ * Gives the numbers of dropped GTIDs to empty transactions (see
+ * mysql_errant_retire). These are logged after the term's mark, as a primary's
+ * writes are.
+ */
 static bool use_retired(const struct ocf *ocf, struct mysql_conn *conn,
                         uint64_t term)
 {
@@ -304,9 +317,12 @@ static bool use_retired(const struct ocf *ocf, struct mysql_conn *conn,
     return ok;
 }
 
-/* A standby logs only what it replicates, so its newest write is the last one applied. After a
- * crash the two positions may differ, but they still have the same server_id, or a
- * primary's in a new domain. */
+/*
+ * Whether the binary log has a write that replication has not brought. A
+ * standby logs only what it replicates, so its newest write should be the last
+ * one applied. After a crash the two positions may differ, but they still have
+ * the same server_id, or a primary's in a new domain.
+ */
 static bool has_logged_more(const struct position *logged,
                             const struct position *applied)
 {

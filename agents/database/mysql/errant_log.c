@@ -48,7 +48,11 @@ static bool begins_before(struct mysql_conn *conn, const char *path,
            mysql_gtid_set_highest(set, errants->author) <= errants->after;
 }
 
-/* The server lists events slowly, but only it can read encrypted ones. */
+/*
+ * Skips other authors' events by reading the file directly, because the server
+ * lists events slowly. In an encrypted file, which only the server can read, it
+ * skips nothing.
+ */
 static uint64_t skip_others(const struct ocf *ocf, const char *path,
                             uint64_t offset,
                             const struct mysql_errants *errants)
@@ -94,7 +98,10 @@ static void read_event(const struct mysql_conn *conn, struct reading *reading)
         reading->awaited = number;
         if (reading->first == 0)
             reading->first = number;
-        /* More than one statement may follow a BEGIN. */
+        /*
+         * A GTID with BEGIN counts as harmful, because more than one statement
+         * may follow it.
+         */
         reading->harmful =
             mysql_conn_is_mariadb(conn) && strstr(info, "GTID ") != info;
     }
@@ -159,17 +166,26 @@ bool mysql_errant_log_is_harmless(const struct mysql_session *session,
 {
     struct mysql_errants all = *errants;
 
-    /* MariaDB's position hides the author's earlier ones (displaced.h). */
+    /*
+     * The search includes the author's earlier writes, which MariaDB's position
+     * hides. One of them may have left a gap (displaced.h).
+     */
     if (mysql_conn_is_mariadb(session->conn))
         all.after = 0;
     const struct reading reading = read_log(session, &all);
 
     if (reading.first != 0 && reading.first <= errants->after) {
-        /* Without the mark, they are still a divergence. */
+        /*
+         * A failure to mark the data is ignored. The errant transactions stay,
+         * so the node still counts as diverged.
+         */
         mysql_errant_note_gap(session->ocf, errants->author, reading.first);
         return false;
     }
-    /* MySQL's GTIDs may be in any order, or in no log. */
+    /*
+     * MySQL's GTIDs may be logged in any order, or be in no log. So each one
+     * must have been read, and not only the last.
+     */
     if (!reading.harmful && reading.proven == errants->last &&
         (mysql_conn_is_mariadb(session->conn) ||
          reading.count == errants->last - errants->after))

@@ -14,8 +14,12 @@
 #include "agents/database/mysql/site.h"
 #include "agents/database/mysql/sync.h"
 
-/* MariaDB: the primary's writes go to one domain, so an adopted errant write would stay the newest
- * of another. No standby is connected yet, so semi-sync is off meanwhile. */
+/*
+ * MariaDB: logs an empty write of this term in each domain whose newest write
+ * is errant. The primary's own writes go to only one domain, so every standby
+ * would otherwise count as stray. Semi-sync is off meanwhile, because no
+ * standby is connected yet.
+ */
 static bool continue_domains(struct mysql_conn *conn, uint64_t term)
 {
     const struct position_part *stray;
@@ -40,7 +44,12 @@ static bool continue_domains(struct mysql_conn *conn, uint64_t term)
     return false;
 }
 
-/* override_distrust_log has decided. A fast failover must go on while the group is silent. */
+/*
+ * Bars older data (logging.h) if replication cannot reproduce this server's
+ * rows. For adopted errant writes, override_distrust_log has noted that in the
+ * record. If the group does not answer, a fast failover goes on without this
+ * check.
+ */
 static int note_irreproducible(const struct mysql_session *session)
 {
     struct driver_status status = {.writable = false};
@@ -76,7 +85,10 @@ int mysql_errant_primary_adopt(const struct mysql_session *session,
                                     "cannot make the server read-write");
 }
 
-/* Of either site. */
+/*
+ * Whether the write has the server_id of another node as a standby, at either
+ * site. That node would skip it.
+ */
 static bool is_by_other_node(const struct database *database,
                              const struct position_part *write)
 {
@@ -90,7 +102,10 @@ static bool is_by_other_node(const struct database *database,
                  database, MYSQL_GTID_STANDBY_ID + MYSQL_GTID_NODE(id, true))));
 }
 
-/* The copies that follow `unlogged` begin with a new base. */
+/*
+ * Whether the write still needs copies. Those that follow `unlogged` begin with
+ * a new base, so a write that the base includes has been dealt with.
+ */
 static bool is_unhandled(const struct database *database,
                          const struct position_part *write)
 {

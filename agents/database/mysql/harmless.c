@@ -75,7 +75,11 @@ static bool find_mariadb(const struct mysql_conn *conn,
     return true;
 }
 
-/* MySQL: a relay that has dropped GTIDs refuses the standbys that have them. */
+/*
+ * MySQL: a relay that has dropped GTIDs refuses the standbys that still have
+ * them. Such a standby asks the relay which GTIDs it has kept, so that it can
+ * drop the others too.
+ */
 static void ask_relay(const struct mysql_session *session,
                       struct mysql_errants *errants)
 {
@@ -120,7 +124,10 @@ static bool find_mysql(const struct mysql_session *session,
     if (errants->author[0] == '\0')
         return false;
     errants->last = mysql_gtid_set_highest(set, errants->author);
-    /* The baseline does not tell tagged GTIDs from the others. */
+    /*
+     * Nothing is dropped if the author has tagged GTIDs, because the baseline
+     * does not tell them from the others.
+     */
     return mysql_gtid_set_tagged(set, errants->author) == 0;
 }
 
@@ -142,7 +149,11 @@ static bool has_any(const struct position *position,
     return position_last(position, errants->author) > errants->after;
 }
 
-/* Adopted writes are history, and a demoted primary's log may have what its successor needs. */
+/*
+ * Whether the record lets this node drop these GTIDs. Those that it knows, such
+ * as adopted writes, belong to the history. The record's primary keeps its log
+ * too, even if it is demoted, because its successor may have to fetch from it.
+ */
 static bool record_allows(const struct record *record, const char *self,
                           const struct mysql_errants *errants)
 {
@@ -158,8 +169,11 @@ static bool record_allows(const struct record *record, const char *self,
                                    : !leads && !errants->received;
 }
 
-/* MariaDB: whether replication has begun with them. A source ignores a domain that it has never had, so they
- * would count as received for ever. */
+/*
+ * MariaDB: whether replication was started from a position that includes the
+ * errant GTIDs. A source ignores a domain that it has never had. If they were
+ * dropped now, they would count as received, but never as applied.
+ */
 static bool are_requested(const struct mysql_session *session,
                           const struct mysql_errants *errants)
 {
@@ -176,8 +190,12 @@ static bool are_requested(const struct mysql_session *session,
 
 /* --- dropping them --- */
 
-/* MariaDB refuses a GTID whose number is taken. Usually that happens before its transaction begins, or
- * rolls it back. But DDL and MyISAM's rows are applied by then, and would be applied again. */
+/*
+ * Whether replay has made a change that it could not log. MariaDB refuses a
+ * GTID whose number is taken. Usually that happens before its transaction
+ * begins, or rolls it back. But DDL and MyISAM's rows are applied by then, and
+ * would be applied again.
+ */
 static bool has_unlogged_change(const struct mysql_conn *conn)
 {
     const char *error = mysql_conn_text(conn, "Last_SQL_Error");
@@ -207,7 +225,10 @@ static bool list_remaining(struct mysql_conn *conn,
     return true;
 }
 
-/* Received ones would come again from the relay log. Without a source, the node joins again. */
+/*
+ * Resets replication, because errant transactions that were received would come
+ * again from the relay log. A node without a source then joins again.
+ */
 static bool forget_source(const struct mysql_session *session)
 {
     return mysql_source_stop(session->ocf, session->conn, "") &&
@@ -215,7 +236,11 @@ static bool forget_source(const struct mysql_session *session)
                            session->dialect->standby);
 }
 
-/* Keeps MariaDB's root from writing. Replay, and perhaps a failover, wait for this. */
+/*
+ * Takes the global read lock, because read_only does not stop MariaDB's root.
+ * If a client's lock is in the way, the clients are disconnected: replay waits
+ * for this, and perhaps a failover too.
+ */
 static bool lock_writes(const struct mysql_session *session)
 {
     static const char lock[] = "FLUSH TABLES WITH READ LOCK";
@@ -233,7 +258,10 @@ static bool lock_writes(const struct mysql_session *session)
            mysql_dialect_exec(conn, lock);
 }
 
-/* With replay stopped. True also if there are others by now, and nothing was done. */
+/*
+ * Resets the log without the errant GTIDs; replay must be stopped. If they have
+ * changed since they were examined, it does nothing, and returns true.
+ */
 static bool reset_without(const struct mysql_session *session,
                           const struct mysql_errants *errants)
 {
@@ -264,7 +292,11 @@ static bool reset_without(const struct mysql_session *session,
            (!errants->received || forget_source(session));
 }
 
-/* If the IO thread is stopped too, MariaDB would delete the relay log: a demotion applies that. */
+/*
+ * Starts the SQL thread again, unless the IO thread is stopped too. MariaDB
+ * would then delete the relay log, so the agent leaves it for a demotion to
+ * apply.
+ */
 static bool resume_replay(const struct mysql_session *session)
 {
     struct mysql_conn *conn = session->conn;
@@ -298,7 +330,11 @@ static int postpone(const struct mysql_session *session, const char *why)
                             why);
 }
 
-/* A file that cannot be written may stay so, and this node would never report its position. */
+/*
+ * Decides whether a failed reset is tried again. One that has failed at a file
+ * is given up: the file may never become writable, and this node would then
+ * never report its position.
+ */
 static int weigh_failure(const struct mysql_session *session)
 {
     const char *error = mysql_conn_error(session->conn);
@@ -312,7 +348,10 @@ static int weigh_failure(const struct mysql_session *session)
     return ENODATA;
 }
 
-/* On a second connection: its end releases the lock, and a timeout leaves the first one usable. */
+/*
+ * The reset runs on a second connection. Closing that releases the lock, and a
+ * timeout leaves the first connection usable.
+ */
 static int drop(const struct mysql_session *session,
                 const struct mysql_errants *errants)
 {
@@ -322,7 +361,10 @@ static int drop(const struct mysql_session *session,
 
     if (mysql_clients_count(session->conn, MYSQL_CLIENTS_BLOCKED_REPLAY) > 0)
         return postpone(session, "a client's lock blocks replay");
-    /* On an isolated server, such a statement still waits for an acknowledgement. */
+    /*
+     * On an isolated server, the errant statement may still be waiting for an
+     * acknowledgement (read_only.h). This ends that wait.
+     */
     if (!mysql_read_only_set(session->database, session->conn))
         return postpone(session, mysql_conn_error(session->conn));
     second.conn = mysql_login_open(
@@ -340,7 +382,10 @@ static int examine(struct mysql_session *session,
                    const struct mysql_errants *errants)
 {
     struct record record;
-    /* A reset would hide imports and replayed logs. */
+    /*
+     * Imports and replayed logs are marked first, because the reset would hide
+     * them.
+     */
     int rc = mysql_import_mark(session);
 
     if (rc != 0)
@@ -350,7 +395,10 @@ static int examine(struct mysql_session *session,
     if (!record_allows(&record, session->database->self, errants) ||
         are_requested(session, errants))
         return ENODATA;
-    /* MariaDB would also forget this author's adopted writes. */
+    /*
+     * MariaDB's reset forgets all writes of an author, so it would also lose
+     * those that were adopted.
+     */
     if (mysql_conn_is_mariadb(session->conn) &&
         position_find(&record.base, errants->author) != NULL)
         return ENODATA;

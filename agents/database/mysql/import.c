@@ -21,8 +21,11 @@ enum { DIGEST_BYTES = 64, HEAD_BYTES = 36 + 1 + 16 + 1 + 1 };
 
 static const char FAILED[] = "cannot check gtid_purged for imported data";
 
-/* Without performance_schema, any recent activity of an account that may turn its log off counts.
- * True on an error. */
+/*
+ * Whether a session may be loading data with its binary log turned off. Without
+ * performance_schema, the server does not show that. Then any recent activity
+ * of an account that could turn its log off counts. True on an error.
+ */
 static bool may_be_loading(struct mysql_conn *conn)
 {
     const char *which =
@@ -43,8 +46,11 @@ static bool may_be_loading(struct mysql_conn *conn)
            mysql_conn_number(conn, "n") > 0;
 }
 
-/* Makes the Previous_gtids of a log the current row. Those of any log will do, and somebody may have
- * deleted the oldest by hand. Only the list of logs needs the lock that commits hold. */
+/*
+ * Makes the Previous_gtids of a log the current row. It tries the oldest log
+ * first, because listing the logs needs a lock that waiting commits hold. If
+ * somebody has deleted that log by hand, the newest serves as well.
+ */
 static bool read_logged(struct mysql_conn *conn)
 {
     char name[MYSQL_PATH_BYTES];
@@ -70,8 +76,13 @@ static bool find_unlogged(struct mysql_conn *conn)
                mysql_conn_quote(conn, mysql_conn_text(conn, "Info")));
 }
 
-/* Writes of a primary are there too if a power cut has taken them from a log that was not flushed.
- * If an older agent has promoted the server, the set from before the import gets its mark now. */
+/*
+ * Sets *found if the newly unlogged GTIDs are from another database. A
+ * primary's own writes do not count: they are unlogged too if a power cut has
+ * taken them from a log that was not flushed. If an older agent has promoted
+ * the server, the set from before the import has no origin mark (gtid_set.h),
+ * and gets it now.
+ */
 static bool find_import(struct mysql_conn *conn, const char *known, bool *found)
 {
     char origin[MYSQL_GTID_SET_MARK_BYTES];
@@ -162,7 +173,10 @@ static int look(struct mysql_session *session, const char *known,
         (known != NULL ? !find_import(conn, known, &found)
                        : writable && !find_earlier_import(session, &found)))
         return mysql_session_fail(session, FAILED);
-    /* A standby's odd mark came with a copy, and only the primary knows what followed. */
+    /*
+     * Only a primary closes an odd mark. A standby has got it with a copy, and
+     * cannot know which rows the load wrote afterwards.
+     */
     if (found || (open && writable)) {
         if (writable && may_be_loading(conn))
             return open || add_mark(conn, newest + 1)
@@ -181,14 +195,21 @@ static int look(struct mysql_session *session, const char *known,
                              mysql_conn_text(conn, "text"));
 }
 
-/* For a row of `state` in which no import is unmarked. A failure costs at most a copy. */
+/*
+ * Notes the server's GTIDs for the time after a restart (import.h). It needs a
+ * row of `state` in which every import is marked. A failure costs at most a
+ * copy.
+ */
 static void note_executed(const struct ocf *ocf, const struct mysql_conn *conn)
 {
     const struct smallfile_dir data = mysql_paths_data(ocf);
     char head[HEAD_BYTES], before[HEAD_BYTES];
     struct buf text = {0};
 
-    /* The primary's own writes do not matter, so this rarely changes. */
+    /*
+     * The file is written only if this line changes. That is rare, because the
+     * digest leaves out the primary's own writes.
+     */
     snprintf(head, sizeof head, "%.36s %016" PRIx64 "\n",
              mysql_conn_text(conn, "id"),
              mysql_gtid_set_foreign_digest(mysql_conn_text(conn, "all_gtids")));
@@ -200,8 +221,12 @@ static void note_executed(const struct ocf *ocf, const struct mysql_conn *conn)
     buf_free(&text);
 }
 
-/* Appends the GTIDs from before a restart to `known`. Without a restart, they can be unlogged only
- * after a reset of the GTIDs, and a dump of this very database. Needs the row of `state`. */
+/*
+ * Appends the GTIDs from before a restart to `known`. If the server has not
+ * restarted, they are not appended: they can then become unlogged only if
+ * somebody resets the GTIDs and loads a dump of this very database, which is an
+ * import. Needs the row of `state`.
+ */
 static void add_executed(const struct ocf *ocf, const struct mysql_conn *conn,
                          char *known, size_t size)
 {
@@ -242,7 +267,10 @@ int mysql_import_mark(struct mysql_session *session)
     }
     if (known)
         add_executed(session->ocf, conn, text, size);
-    /* Commits that wait for a standby may hold the binary log's lock. */
+    /*
+     * Commits that wait for a standby may hold the binary log's lock. The
+     * search would hang then, so it is left to a later call.
+     */
     if (mysql_clients_count(conn, MYSQL_CLIENTS_WAITING " AND time>1") == 0)
         rc = look(session, known ? text + DIGEST_BYTES + 1 : NULL,
                   import != NULL ? import->last : 0, writable);

@@ -27,7 +27,7 @@ enum {
     PREFIX_BYTES = sizeof "hotwarm-kept-01234567"
 };
 
-/* With more, the details would cut the command off. */
+/* A longer command would be cut off in the node's details. */
 enum { COMMAND_BYTES = 320 };
 
 /* In the note: only the replaced data have them. */
@@ -75,8 +75,11 @@ static bool count_mysql(struct mysql_conn *conn, const char *theirs,
     return true;
 }
 
-/* The donor itself is asked, and after this server: a report may be older than what this node has got
- * from it. Returns as a driver's functions do. */
+/*
+ * Finds the writes that the donor lacks. The donor's report may be older than
+ * what this node has got from it, so the donor itself is asked, and only after
+ * this server. Returns as a driver's functions do.
+ */
 static int compare(const struct mysql_session *session, const char *donor,
                    struct writes *writes)
 {
@@ -175,7 +178,11 @@ static size_t find_offset(const struct smallfile_dir *data,
     return log.tail > 0 ? log.tail : FIRST_EVENT;
 }
 
-/* Of the directory for the second names. A copy moves the subdirectories of the data directory. */
+/*
+ * The length of the path of the directory that gets the second names. For logs
+ * below the data directory, that is the data directory itself, because a copy
+ * moves its subdirectories away.
+ */
 static int directory_length(const char *data, const char *file)
 {
     size_t len = strlen(data);
@@ -187,7 +194,10 @@ static int directory_length(const char *data, const char *file)
                : (int)(basename(file) - file) - 1;
 }
 
-/* Only a server can read encrypted logs. A failure counts as that. */
+/*
+ * Whether keeping the binary logs is enough. Encrypted logs are not, because
+ * only a server can read them. If the query fails, they count as encrypted.
+ */
 static bool logs_suffice(struct mysql_conn *conn, const struct writes *writes)
 {
     return begins_before(conn, writes) &&
@@ -282,13 +292,21 @@ int mysql_kept_writes_save(const struct mysql_session *session,
                           site_is_standby(&record));
     int rc;
 
-    /* After an earlier attempt, the site may have been promoted, with or without those writes. */
+    /*
+     * Data that an earlier attempt has marked as unique are compared again,
+     * also at an active site. The site may have been promoted since, with or
+     * without those writes.
+     */
     if (!standby && !mysql_paths_has(session->ocf, MYSQL_IN_DATA, MYSQL_UNIQUE))
         return 0;
     rc = compare(session, donor, &writes);
     if (rc != 0)
         return rc;
-    /* After its own copy, a MariaDB relay knows only the authors of a position. */
+    /*
+     * After its own copy, a MariaDB relay knows only the authors that fit into
+     * a position, and may seem to lack older writes. So the other site is asked
+     * too.
+     */
     if (writes.count > 0 && record.site.role == SITE_STANDBY &&
         strcmp(donor, SITE_NODE) != 0 &&
         compare(session, SITE_NODE, &far) == 0 && far.count < writes.count)

@@ -77,7 +77,10 @@ static bool keep_logs(const struct ocf *ocf, struct mysql_conn *conn)
     return succeeds(conn, KEPT, error);
 }
 
-/* One that lacks a part of the old logs cannot continue. */
+/*
+ * Waits briefly until the replicas have all of the old logs. One that lacks a
+ * part of them cannot continue after the reset.
+ */
 static void await_replicas(struct mysql_conn *conn)
 {
     const uint64_t until_ms = ocf_now_ms() + REPLICAS_MS;
@@ -140,8 +143,12 @@ static bool empty_log(struct mysql_conn *conn)
             mysql_conn_exec(conn, "RESET MASTER TO %s", next));
 }
 
-/* MariaDB resets the log again for this, and continues after the highest number in its directory. An empty
- * file supplies that meanwhile, with more zeros than a log's name has. */
+/*
+ * Sets gtid_binlog_state. MariaDB resets the log again for that, and continues
+ * after the highest number that it finds in the directory. So an empty file
+ * supplies that number meanwhile. Its name has more zeros than a log's, so that
+ * it replaces none.
+ */
 static bool set_state(const struct ocf *ocf, struct mysql_conn *conn,
                       const char *quoted)
 {
@@ -195,7 +202,10 @@ bool mysql_log_reset_finish(const struct ocf *ocf, struct mysql_conn *conn)
                ? set_gtids(ocf, conn, mysql_conn_quote(conn, gtids))
                : succeeds(conn, GTIDS, EIO);
     free(gtids);
-    /* Otherwise all GTIDs would count as an import. */
+    /*
+     * MYSQL_PURGED goes too. Otherwise all GTIDs, which are now in no log,
+     * would count as an import (import.h).
+     */
     return done &&
            succeeds(conn, MYSQL_PURGED,
                     smallfile_remove(&data, MYSQL_PURGED)) &&

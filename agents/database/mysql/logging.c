@@ -30,7 +30,10 @@ static const char LAST_POSITION[] = "logged", SINCE[] = "logged-since";
 /* A list of schemas whose writes are never logged anyway. */
 static const char UNWRITTEN[] = "*(information_schema|performance_schema|,)";
 
-/* No position includes this one, however far the new log grows. */
+/*
+ * Stored in place of the last position after a reset. No position includes it,
+ * so the reset stays reported however far the new log grows.
+ */
 static const char WAS_RESET[] = "reset:1";
 
 /* --- settings --- */
@@ -70,7 +73,11 @@ static void note_defaults(const struct ocf *ocf, struct mysql_conn *conn)
                       chosen ? mysql_conn_text(conn, "format") : "ROW");
 }
 
-/* Commits that wait for a standby may hold the lock that this needs. */
+/*
+ * Notes what keeps writes out of the log. While commits wait for a standby,
+ * that is left to a later call, because they may hold the lock that the
+ * statement needs.
+ */
 static void note_filter(const struct ocf *ocf, struct mysql_conn *conn)
 {
     if (mysql_clients_count(conn, MYSQL_CLIENTS_WAITING " AND time>0") > 0 ||
@@ -135,7 +142,11 @@ static int64_t first_log_s(const struct ocf *ocf)
     return le32toh(begun);
 }
 
-/* A busy server's new log may have passed the old position by the next monitor. */
+/*
+ * Detects a reset by a new log with the number 1. The position alone may not
+ * show it: by the next monitor, a busy server's new log may have passed the old
+ * position.
+ */
 static bool has_new_first_log(const struct ocf *ocf)
 {
     const int64_t begun = first_log_s(ocf);
@@ -151,7 +162,10 @@ static bool has_new_first_log(const struct ocf *ocf)
     return known;
 }
 
-/* An earlier version of the agent left the record as it was. */
+/*
+ * Detects a reset that happened under an earlier version of the agent. That
+ * left the record as it was, so the primary lacks the record's base.
+ */
 static bool lacks_base(const struct database *database,
                        const struct position *position)
 {
@@ -164,8 +178,12 @@ static bool lacks_base(const struct database *database,
            !position_has(position, &record.base);
 }
 
-/* The standbys stay connected, but receive nothing. A copy needs a position, and would resume
- * from the old gtid_slave_pos. False: the next status tries again. */
+/*
+ * After a reset, the standbys stay connected but receive nothing, so they are
+ * disconnected. Their copies need a position, which a probe creates if there is
+ * none. gtid_slave_pos is corrected too, or a copy would resume from its old
+ * value. False: the next status tries again.
+ */
 static bool prepare_copies(const struct mysql_session *session,
                            const struct position *position)
 {
@@ -223,7 +241,10 @@ int mysql_logging_end_term(const struct ocf *ocf)
 
 /* --- both servers --- */
 
-/* MySQL's reset also removes the mark of the term (gtid_set.h), until the next promotion. */
+/*
+ * Detects a reset on MySQL, which also removes the mark of the term
+ * (gtid_set.h) until the next promotion.
+ */
 static bool lacks_mark(const struct mysql_session *session)
 {
     char mark[MYSQL_GTID_SET_MARK_BYTES];
@@ -235,9 +256,13 @@ static bool lacks_mark(const struct mysql_session *session)
 
 #define BARRIER "mysql.hotwarm_needs_copy_%llu"
 
-/* The record knows neither backups nor the other site's nodes, and their GTIDs look complete.
- * So the log gets a write to a table that only a new copy has: the agent's session logs nothing.
- * A write that waits for a standby is in the log. False: the next status tries again. */
+/*
+ * Keeps data that lack the unlogged writes from replicating any further. The
+ * record knows neither backups nor the other site's nodes, and their GTIDs look
+ * complete. So the agent creates a table without logging that, and then logs a
+ * write to it, which only a new copy can apply. That write is in the log even
+ * while it waits for a standby. False: the next status tries again.
+ */
 static bool bar_older_data(const struct mysql_session *session, const char *gap)
 {
     const unsigned long long id = strtoull(gap, NULL, 10);

@@ -49,7 +49,10 @@ static bool may_end_transaction(const struct mysql_conn *conn)
 
 enum scan_result { SCAN_MORE, SCAN_UNAPPLIED, SCAN_END, SCAN_UNREADABLE };
 
-/* The statement fails if it reaches a torn end, and is then repeated for fewer events. */
+/*
+ * Lists the next events. The statement fails if it reaches a torn event at the
+ * end of the file, so it is then repeated for fewer events.
+ */
 static bool list_events(struct mysql_conn *conn, const struct scan *scan,
                         int events)
 {
@@ -139,10 +142,15 @@ static bool has_other_domains(const struct position *applied, const char *list,
     return true;
 }
 
-/* Whether all is applied that precedes the transaction in the current row, and so the rest in `scan`. In its own
- * domain, its number shows that. The others are in the later files: the primary lists its domains at the head of
- * each binary log, where a new relay log begins too. On a new connection, it repeats an old list. So a list that
- * ends just before that transaction includes the rest only if a binary log began between the two. */
+/*
+ * Whether everything before the transaction in the current row is applied, and
+ * so also the partial transaction that `scan` has found. In the row's own
+ * domain, its number shows that. For the other domains, the later files show
+ * it: the primary lists its domains at the head of each binary log, where a new
+ * relay log begins too. On a new connection, it repeats an old list. So a list
+ * that ends just before that transaction includes the rest only if a binary log
+ * began between the two.
+ */
 static bool is_rest_applied(struct mysql_conn *conn, struct scan *scan)
 {
     const char *gtid = strstr(mysql_conn_text(conn, "Info"), "GTID ");
@@ -155,7 +163,10 @@ static bool is_rest_applied(struct mysql_conn *conn, struct scan *scan)
         sscanf(gtid, "GTID %ju-%*u-%ju", &domain, &number) != 2 ||
         !mysql_dialect_state(conn) || !mysql_dialect_position(conn, &applied))
         return false;
-    /* Numbers may have gaps, but only another domain overtakes. */
+    /*
+     * A gap in the numbers alone is normal. It is suspicious only if there is
+     * another domain, whose transactions can overtake.
+     */
     if (last_in(&applied, domain) + 1 < number &&
         last_in(&applied, domain) != mysql_position_writes(&applied))
         return false;
@@ -172,8 +183,13 @@ static bool is_rest_applied(struct mysql_conn *conn, struct scan *scan)
     return listed > 0 && listed + (rotated ? 1 : 0) >= number;
 }
 
-/* Or a new, empty file, if there is none. The oldest file may begin with the rest of a transaction. That
- * is applied, unless one of another domain has overtaken it: the server then purges its beginning anyway. */
+/*
+ * Finds the first whole transaction in the relay log, or a new, empty file if
+ * there is none. The oldest file may begin with the rest of a transaction,
+ * which is normally applied already. But if a transaction of another domain has
+ * overtaken it, the server purges its beginning although it is not applied. The
+ * recovery then fails.
+ */
 static bool find_first_transaction(struct mysql_conn *conn, struct scan *scan)
 {
     const struct position none = {.count = 0};
@@ -199,9 +215,13 @@ static bool find_first_transaction(struct mysql_conn *conn, struct scan *scan)
     return false;
 }
 
-/* Needs the row of SHOW SLAVE STATUS. Transactions of different domains overtake each other, so the saved
- * position may be after one that is not applied. A server that has restarted does not know which domains
- * it has received. */
+/*
+ * Needs the row of SHOW SLAVE STATUS. Transactions of different domains
+ * overtake each other, so the saved position may be after one that is not
+ * applied. A server that has restarted does not know which domains it has
+ * received. In both cases, the recovery starts at the first transaction of the
+ * relay log.
+ */
 static bool find_start(struct mysql_conn *conn, struct scan *scan)
 {
     const char *received = mysql_conn_text(conn, "Gtid_IO_Pos");
@@ -230,7 +250,10 @@ static bool skip_applied(struct mysql_conn *conn, uint64_t until_ms)
     while (scan_events(conn, &scan, &applied) == SCAN_MORE &&
            ocf_now_ms() < until_ms)
         continue;
-    /* The thread reports its error before it has ended. */
+    /*
+     * STOP SLAVE waits for the SQL thread, which reports its error before it
+     * has ended.
+     */
     return mysql_conn_exec(conn, "STOP SLAVE") &&
            mysql_conn_exec(
                conn,
@@ -263,8 +286,11 @@ static int apply_all(struct mysql_conn *conn, uint64_t until_ms)
     return 1;
 }
 
-/* Meanwhile master_connect_retry, which is otherwise unused, stores the original
- * slave_parallel_threads plus one. */
+/*
+ * The recovery may take several actions, and has to restore
+ * slave_parallel_threads at its end. So it stores that value plus one in
+ * master_connect_retry, which is unused meanwhile.
+ */
 int mysql_relay_log_recover(struct mysql_conn *conn, uint64_t until_ms)
 {
     bool resumed = strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") == 0;

@@ -43,7 +43,10 @@ static void write_bookmark(const struct ocf *ocf, const struct bookmark *mark)
     mysql_paths_write(ocf, MYSQL_IN_RUN, BOOKMARK, text);
 }
 
-/* Of MySQL's GTIDs, it only matters whether they change. */
+/*
+ * For MySQL, a checksum is enough, because it only matters whether the GTIDs
+ * change.
+ */
 static bool query_newest(struct mysql_conn *conn)
 {
     return mysql_conn_exec(conn, "SELECT %s AS newest",
@@ -52,8 +55,11 @@ static bool query_newest(struct mysql_conn *conn)
                                : "CRC32(@@GLOBAL.gtid_executed)");
 }
 
-/* For MySQL, which has no status variables for it. The statement waits for a commit that hangs,
- * and must not pile up then. */
+/*
+ * Finds the end of MySQL's binary log, for which it has no status variables.
+ * The statement waits while a commit hangs. So it is not sent while an earlier
+ * one still runs, or they would pile up.
+ */
 static bool query_end(struct mysql_conn *conn, struct bookmark *mark)
 {
     if (mysql_clients_count(
@@ -97,7 +103,11 @@ static bool query_bookmark(struct mysql_conn *conn, struct bookmark *mark)
     return true;
 }
 
-/* Advances `seen` by a GTID event. Servers outside the cluster may number their writes as they like. */
+/*
+ * Advances `seen` by a GTID event, and tells whether numbers are missing before
+ * it. That counts only for a primary's write, because servers outside the
+ * cluster may number theirs as they like.
+ */
 static bool follows_gap(const char *info, struct position *seen,
                         char gap[PRECONDITION_TEXT_BYTES])
 {
@@ -201,7 +211,10 @@ static void watch(const struct ocf *ocf, struct mysql_conn *conn,
             0 ||
         !query_bookmark(conn, &now))
         return;
-    /* MySQL logs a skip before the start. */
+    /*
+     * MySQL logs a skipped GTID before replication is started again, so the log
+     * is read while the SQL thread is stopped too.
+     */
     if (!mysql_conn_is_mariadb(conn)) {
         if (!mysql_source_query(conn) || *mysql_source_host(conn) == '\0')
             return;

@@ -175,7 +175,10 @@ int mysql_tail_forget(const struct ocf *ocf)
 
 /* --- the record --- */
 
-/* A member may hold writes that others rely on. */
+/*
+ * Whether no other node needs this node's tail. That of a member must stay,
+ * because it may hold acknowledged writes.
+ */
 static bool is_dispensable(const struct record_node *own)
 {
     return own != NULL && !own->member && !own->diverged && own->copies == 0;
@@ -203,7 +206,10 @@ int mysql_tail_must_wait(const struct database *database,
                : 0;
 }
 
-/* A successor cannot open without this node while too many members are offline or have lost writes. */
+/*
+ * Whether a successor is about to open without this node. It cannot while too
+ * many members are offline or have lost writes.
+ */
 static bool is_being_replaced(const struct database *database,
                               const struct record *record)
 {
@@ -223,8 +229,12 @@ static bool is_being_replaced(const struct database *database,
     return missing < record->acks;
 }
 
-/* Crash recovery commits the tail. So it waits a little for the group's election, and for a successor
- * that is about to open. Not for long: that one may need this node. */
+/*
+ * Crash recovery would commit the tail, after which only a copy removes it. So
+ * the start waits a little for the group's election, and for a successor that
+ * is about to open. It does not wait long, because that successor may need this
+ * node's writes.
+ */
 static bool await_record(const struct database *database, struct record *record)
 {
     const uint64_t until_ms =
@@ -397,7 +407,10 @@ static const char *find_prepared(const struct smallfile_dir *data,
         return log->irreversible;
     if (log->tail == 0)
         return "";
-    /* A position leaves out old authors. */
+    /*
+     * A position leaves out old authors, so 0 does not mean that the new
+     * primary has none of this server's writes.
+     */
     if (last == 0)
         return "the record does not say which of them the new primary has";
     if (log->first != last + 1 || log->first <= note->after)
@@ -408,8 +421,10 @@ static const char *find_prepared(const struct smallfile_dir *data,
     return NULL;
 }
 
-/* An earlier attempt may have saved the tail, and ended before it flushed the directory. 0, or
- * errno. */
+/*
+ * The directory is flushed before the cut: an earlier attempt may have saved
+ * the tail, and ended before it flushed that. Returns 0, or errno.
+ */
 static int truncate_log(const struct smallfile_dir *data, const char *name,
                         size_t size)
 {
@@ -447,7 +462,10 @@ static const char *keep_logs(const struct ocf *ocf,
     name = pop_line(index, &(size_t){strlen(index)});
     why = mysql ? find_prepared(data, name, note, history, &last[0])
                 : find_tail(data, index, history, last);
-    /* A position that goes back would look like a restore. */
+    /*
+     * Writes that the node has reported must stay. A position that goes back
+     * would look like a restore from a backup.
+     */
     if (why == NULL && last[0].probes > 0 && !position_has(history, reported))
         why = "the node has reported some of them as committed";
     if (why == NULL)
