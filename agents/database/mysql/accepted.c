@@ -30,7 +30,10 @@ static const char NAMED_FILES[] =
 static const char REJECTED[] = "is rejected by the server";
 static const char KEPT[] = "hotwarm.options-accepted";
 
-/* In the run directory. The first three begin with the stamp of the files that they are about. */
+/*
+ * Files in the run directory. The first three begin with the stamp of the
+ * option files that they are about.
+ */
 static const char VERDICT[] = "options-verdict", TRIED[] = "options-tried",
                   FAILURE[] = "options-failure", IN_USE[] = "accepted.cnf",
                   TRIAL[] = "trial.cnf";
@@ -65,7 +68,11 @@ static bool read_kept(struct options *options, const char *datadir)
     return *options->kept != '\0';
 }
 
-/* After a boot, files that the server cannot parse may be all that names the data directory. */
+/*
+ * Finds the kept file, which is in the data directory. After a boot, the only
+ * thing that names that directory may be an option file that the server cannot
+ * parse. The agent then searches the lines itself.
+ */
 static void find_kept(struct options *options)
 {
     const struct ocf *ocf = options->ocf;
@@ -86,7 +93,10 @@ static void find_kept(struct options *options)
         mysql_option_files_value(lines->words[i], value);
         if (strcmp(name, "datadir") != 0)
             continue;
-        /* One of them may have data from before a move. */
+        /*
+         * The files name several directories. The agent does not guess, because
+         * one of them may have old data from before a move.
+         */
         if (*datadir != '\0' && strcmp(datadir, value) != 0)
             return;
         snprintf(datadir, sizeof datadir, "%s", value);
@@ -199,7 +209,10 @@ static void blame(const struct options *options, const char *error,
     }
 }
 
-/* What needs no trial. Leaves `why` as it is if all is well. */
+/*
+ * Finds the errors that show without a trial run of the server. Leaves `why` as
+ * it is if there are none.
+ */
 static void judge_text(const struct options *options, char why[WHY_BYTES])
 {
     const struct mysql_config *config =
@@ -226,7 +239,10 @@ static void judge_text(const struct options *options, char why[WHY_BYTES])
     }
 }
 
-/* A component's options have a dot, and a plugin's have its name. */
+/*
+ * Whether the option belongs to a plugin or a component. A component's options
+ * have a dot, and a plugin's options contain its name.
+ */
 static bool is_of_plugin(const struct argv *plugins, const char *name)
 {
     for (size_t i = 0; i < plugins->count; i++) {
@@ -236,8 +252,11 @@ static bool is_of_plugin(const struct argv *plugins, const char *name)
     return strchr(name, '.') != NULL;
 }
 
-/* Without the data, the server does not know the options of installed plugins. The prefix loose
- * excuses those. */
+/*
+ * Writes the options for a trial. The trial runs without the data, so the
+ * server does not know which plugins are installed, and would reject their
+ * options. These get the prefix loose, with which it ignores an unknown option.
+ */
 static bool write_trial(const struct options *options, struct mysql_conn *conn,
                         const char *file)
 {
@@ -287,7 +306,11 @@ static bool judge_by_trial(const struct options *options,
     return rc == 0 || rc == EINVAL;
 }
 
-/* Only if the server reads the same from it as from the files. False: try again. */
+/*
+ * Keeps the files as one file, but only if the server reads the same options
+ * from it. Otherwise the agent has missed a file, and a start with the copy
+ * would have other settings. False: try again.
+ */
 static bool keep(struct options *options)
 {
     const struct ocf *ocf = options->ocf;
@@ -324,14 +347,22 @@ static bool judge(struct options *options, const struct mysql_session *session,
     judge_text(options, why);
     if (*why == '\0' && !started && !judge_by_trial(options, session, why))
         return false;
-    /* An earlier version of the agent has kept nothing. */
+    /*
+     * Files with which the server has not started yet are normally not kept. If
+     * there is no kept file, as after an earlier version of the agent, they are
+     * kept all the same.
+     */
     if (*why != '\0' || (known && !started) || keep(options))
         write_note(options, VERDICT, why);
     mysql_paths_remove(ocf, MYSQL_IN_RUN, TRIAL);
     return true;
 }
 
-/* The next start needs them. Only the server can tell which of the lines apply to it. */
+/*
+ * Checks that the server can read the files that its options name, because its
+ * next start needs them. A missing one counts only if the server confirms that
+ * the line applies to it.
+ */
 static void judge_named_files(const struct options *options,
                               char why[WHY_BYTES])
 {
@@ -386,8 +417,12 @@ static bool add_as_lines(const char *text, struct argv *lines)
     return ok;
 }
 
-/* As lines after the files, they cannot override the trial's command line. They may be meant for
- * another pending file or program. False: there is no result. */
+/*
+ * Tries an additional_parameters that takes effect at the next start. The
+ * options are added as lines after the files, so that they cannot override the
+ * trial's command line. If the parameter config or binary has changed too, they
+ * may be meant for that one, and are not tried. False: there is no result.
+ */
 static bool judge_pending(struct options *options,
                           const struct mysql_session *session,
                           char why[WHY_BYTES])
@@ -410,7 +445,10 @@ static bool judge_pending(struct options *options,
         argv_add(&files->places, "%s", PLACE);
     const bool judged = judge_by_trial(options, session, why);
 
-    /* The files have their own verdict. */
+    /*
+     * Only an error in the parameter counts here. The files are judged
+     * separately.
+     */
     if (strstr(why, PLACE) == NULL || strstr(why, REJECTED) == NULL)
         *why = '\0';
     mysql_paths_remove(options->ocf, MYSQL_IN_RUN, TRIAL);
@@ -481,7 +519,10 @@ static void select_files(const struct ocf *ocf)
     mysql_config_use(mysql_paths_has(ocf, MYSQL_IN_RUN, IN_USE) ? path : NULL);
 }
 
-/* After a boot, hotwarm-program has not made them yet. */
+/*
+ * After a boot, these directories do not exist until hotwarm-program runs, and
+ * the kept file has to be put there before that.
+ */
 static void make_run_directories(const struct ocf *ocf)
 {
     const mode_t mask = umask(022);

@@ -158,7 +158,10 @@ struct mysql_conn *mysql_account_await_donor(const struct database *database,
     struct mysql_conn *conn;
 
     *failure = (struct mysql_conn_failure){.why = "no password is known"};
-    /* A last try without time would replace the cause. */
+    /*
+     * The loop ends early enough for each attempt to be answered. Otherwise a
+     * time-out would replace the real cause in `failure`.
+     */
     while ((conn = open_node(database, clones, donor, failure)) == NULL &&
            strstr(failure->why, MYSQL_SERVER_FULL) != NULL &&
            ocf_now_ms() + FULL_PAUSE_MS + FULL_PAUSE_MS < until)
@@ -166,7 +169,10 @@ struct mysql_conn *mysql_account_await_donor(const struct database *database,
     return conn;
 }
 
-/* MariaDB admits an expired password, and refuses each statement. */
+/*
+ * A login alone proves nothing: MariaDB admits an account whose password has
+ * expired, and then refuses each statement.
+ */
 bool mysql_account_is_denied(const struct database *database, const char *node,
                              struct mysql_conn_failure *failure)
 {
@@ -193,7 +199,10 @@ static bool count_accounts(struct mysql_conn *conn, const char *user)
         MYSQL_MARK, MYSQL_MARK, user);
 }
 
-/* The server prefers an account for a host name to one for its address. */
+/*
+ * An account for a node's host name counts too. The server prefers it to one
+ * for the address, so it would override the agent's lock.
+ */
 bool mysql_account_prevents_lock(const struct ocf *ocf, struct mysql_conn *conn,
                                  const char *hosts,
                                  char why[DRIVER_TROUBLE_BYTES])
@@ -216,7 +225,11 @@ bool mysql_account_prevents_lock(const struct ocf *ocf, struct mysql_conn *conn,
     return true;
 }
 
-/* An administrator's account is used unchanged. */
+/*
+ * The administrator has created this account, so the agent uses it unchanged.
+ * It checks that the password is known, and that each node can still be locked
+ * out.
+ */
 static int check_existing(const struct database *database,
                           struct mysql_conn *conn, const char *user)
 {
@@ -279,8 +292,11 @@ bool mysql_account_drop(struct mysql_conn *conn, const char *which)
     return false;
 }
 
-/* A password policy may reject the derived password, or any that is set a second time. It does not
- * apply to a hash. */
+/*
+ * A password policy may reject the derived password, or any password that is
+ * set a second time. The agent then sets the hash instead, to which no policy
+ * applies.
+ */
 static bool define(struct mysql_conn *conn, const char *user, const char *host,
                    const char *password)
 {
@@ -294,8 +310,12 @@ static bool define(struct mysql_conn *conn, const char *user, const char *host,
             mysql_dialect_of(conn)->set_hash(conn, user, host, password));
 }
 
-/* An init_connect that does more than set variables may need a privilege, or make a commit that waits for
- * the very standby that connects. Returns what to append to a list of privileges, so that it does not run. */
+/*
+ * Returns what to append to a list of privileges, so that the account is exempt
+ * from init_connect. That is needed if init_connect does more than set
+ * variables: it may need a privilege, or make a commit that waits for the very
+ * standby that is connecting.
+ */
 static const char *exemption(struct mysql_conn *conn)
 {
     if (mysql_conn_count(
@@ -368,7 +388,10 @@ static int create(const struct database *database, struct mysql_conn *conn,
                     mysql_conn_error(conn));
 }
 
-/* While the secret cannot be read, the account stays as it is. */
+/*
+ * Creates the other site's account, or drops it if there is no second site.
+ * While the sites' secret cannot be read, the account stays as it is.
+ */
 static int admit_site(const struct ocf *ocf, struct mysql_conn *conn)
 {
     const struct mysql_dialect *dialect = mysql_dialect_of(conn);
@@ -407,7 +430,10 @@ bool mysql_account_is_inherited(const struct ocf *ocf, struct mysql_conn *conn)
     if (mysql_paths_read(ocf, MYSQL_IN_DATA, MYSQL_JOINED, joined,
                          sizeof joined))
         return joined[0] == '\0';
-    /* Data from a copy or a backup do not include that file. */
+    /*
+     * Data from a copy or a backup do not include the file MYSQL_JOINED, so the
+     * account itself has to tell who created it.
+     */
     return (!ocf_given(ocf, MYSQL_REPLICATION_USER) ||
             (mysql_paths_has(ocf, MYSQL_IN_DATA, MYSQL_COPY_NOTE) &&
              !ocf_given(ocf, MYSQL_REPLICATION_PASSWD) &&
@@ -452,7 +478,10 @@ int mysql_account_create(const struct database *database,
 
     /* If this attempt fails or is killed, the next monitor repeats it. */
     mysql_paths_remove(ocf, MYSQL_IN_RUN, STAMP);
-    /* Before the password is read, so that no change is missed. */
+    /*
+     * The stamp is made before the password is read. If the file changes in
+     * between, the next monitor then sees another stamp, and tries again.
+     */
     make_stamp(database, conn, stamp);
     mysql_hosts_resolve(database);
     rc = !find_password(ocf, password) ||
@@ -467,8 +496,12 @@ int mysql_account_create(const struct database *database,
     return rc;
 }
 
-/* The tables are empty for a moment during any load, so this asks for the accounts in force. A lock
- * has the same name, but no privilege. */
+/*
+ * Whether the replication account is gone. While a dump is loaded, the tables
+ * of accounts are empty for a moment, so this asks for the accounts that are in
+ * force. It looks for the privilege, because a locked account (lockout.h) has
+ * the same name.
+ */
 static bool is_gone(const struct database *database, struct mysql_conn *conn)
 {
     return mysql_conn_count(
@@ -528,7 +561,10 @@ bool mysql_account_replace(const struct database *database,
 {
     bool ok = mysql_dialect_exec(conn, mysql_dialect_of(conn)->unlock);
 
-    /* If the cluster continues, the next monitor restores the accounts. */
+    /*
+     * If the hand-back is given up and the cluster continues, the missing stamp
+     * makes the next monitor restore the accounts.
+     */
     mysql_paths_remove(database->ocf, MYSQL_IN_RUN, STAMP);
     for (size_t i = 0; name != NULL && i < database->links.count; i++) {
         char list[MYSQL_HOSTS_BYTES], *rest = list;

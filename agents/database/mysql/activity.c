@@ -11,8 +11,11 @@ struct transaction {
     uint64_t thread, id, seconds;
 };
 
-/* An entry begins "---TRANSACTION 27, ACTIVE 0 sec", and names its thread a few lines later. One that has
- * written nothing has an address for its ID, which its session's next one has too. */
+/*
+ * An entry begins "---TRANSACTION 27, ACTIVE 0 sec", and names its thread a few
+ * lines later. A transaction that has written nothing shows a memory address
+ * instead of an ID, and the session's next transaction shows the same one.
+ */
 static void parse_transactions(const char *status, struct buf *found)
 {
     static const char HEAD[] = "\n---TRANSACTION ", THREAD[] = " thread id ";
@@ -52,8 +55,11 @@ static const struct transaction *find(const struct buf *transactions,
     return NULL;
 }
 
-/* Both ages are differences of whole seconds, so only 2 is certain to be long. MySQL's IDs of transactions
- * that only read have bit 48 set. */
+/*
+ * The server computes both ages as differences of whole seconds, so an age of 1
+ * may be only a moment. MySQL sets bit 48 in the ID of a transaction that only
+ * reads, and such an ID is not used.
+ */
 static struct session read_session(const struct mysql_conn *conn,
                                    const struct transaction *transaction)
 {

@@ -33,8 +33,11 @@ static const char SYSTEM_TABLES[] =
     "('mysql','sys',"                                                          \
     "'test','information_schema','performance_schema')"
 
-/* MariaDB lists any directory as a schema, also one that a copy in place has left. One that
- * the server has created has a db.opt. True on an error. */
+/*
+ * Whether there is a schema that an installation does not create. MariaDB lists
+ * any directory as a schema, also one that a copy in place has left. So a
+ * directory counts only if it has a db.opt or a table. True on an error.
+ */
 static bool has_schemas(const struct ocf *ocf, struct mysql_conn *conn)
 {
     char path[MYSQL_PATH_BYTES];
@@ -60,7 +63,10 @@ static bool has_schemas(const struct ocf *ocf, struct mysql_conn *conn)
 
 bool mysql_adoption_is_empty(const struct ocf *ocf, struct mysql_conn *conn)
 {
-    /* MariaDB's information_schema needs a temporary file for these. */
+    /*
+     * MariaDB's information_schema needs a temporary file to list routines and
+     * events, and the tmpdir may be full. So its own tables are read.
+     */
     const char *programs =
         mysql_conn_is_mariadb(conn)
             ? "(SELECT COUNT(*) FROM mysql.proc WHERE db<>'sys' AND name NOT "
@@ -133,7 +139,11 @@ static bool mark_mariadb(const struct database *database,
                   !mysql_adoption_empty_write(conn)
             : !mysql_former_replica_claim(database, conn, &claimed))
         return false;
-    /* The events are listed now, since one of its replicas may be promoted first. */
+    /*
+     * The scheduled events are listed now, and not at the first promotion. One
+     * of this server's replicas may be promoted first, and needs the list
+     * (events.h).
+     */
     return claimed ||
            (write_as(conn, origin_id(database)) && mysql_events_adopt(conn) &&
             mysql_adoption_empty_write(conn));
@@ -161,8 +171,12 @@ static bool make_history_unique(const struct database *database,
            mysql_adoption_empty_write(conn);
 }
 
-/* MariaDB: a replica's claim (former_replica.h) is checked in one domain. Without
- * log_slave_updates, its GTIDs are not in its binary log. True on an error. */
+/*
+ * Whether MariaDB's GTIDs have a single domain, which the check of a replica's
+ * claim needs (former_replica.h). Gtid_Slave_Pos is read too, because a replica
+ * without log_slave_updates does not have those GTIDs in its binary log. True
+ * on an error.
+ */
 static bool has_one_domain(struct mysql_conn *conn)
 {
     if (!mysql_conn_is_mariadb(conn))
@@ -174,7 +188,12 @@ static bool has_one_domain(struct mysql_conn *conn)
            strchr(mysql_conn_text(conn, "Gtid_Slave_Pos"), ',') == NULL;
 }
 
-/* The replicas of a server with a filtered log lack more than its newest writes. */
+/*
+ * Notes the position of a MySQL server that replicates from nobody. That shows
+ * it to be the source of the others, which only lack its newest writes. A
+ * server whose log was filtered gets no note, because its replicas lack older
+ * writes too.
+ */
 static int note_source(const struct ocf *ocf, struct mysql_conn *conn)
 {
     char text[POSITION_TEXT_BYTES];
@@ -197,7 +216,10 @@ static int note_source(const struct ocf *ocf, struct mysql_conn *conn)
     return mysql_paths_write(ocf, MYSQL_IN_DATA, SOURCE, text);
 }
 
-/* The part must not make the position seem to have forgotten authors. */
+/*
+ * The mark is left out if it would make the position full. A full position is
+ * taken to have forgotten its oldest authors.
+ */
 void mysql_adoption_add_source(const struct ocf *ocf, struct position *position)
 {
     static const struct position mark = {.count = 1,
@@ -222,7 +244,10 @@ int mysql_adoption_mark(const struct database *database,
 
     if (mysql_copy_is_new(ocf) || (joined && strcmp(text, EMPTY) != 0))
         return 0;
-    /* Data that the agent cannot manage stay as they are. */
+    /*
+     * The start is refused before the first write, so that data which the agent
+     * cannot manage stay as they are.
+     */
     if (!joined && !has_one_domain(conn) && !mysql_adoption_is_empty(ocf, conn))
         return OCF_FAIL(ocf, 1,
                         "the binary log has several GTID domains: use a single "

@@ -97,7 +97,11 @@ static unsigned port(void *context)
     return (unsigned)ocf_number(session->ocf, MYSQL_REPLICATION_PORT);
 }
 
-/* MySQL clones over the server's port. The link asks before there is a connection. */
+/*
+ * Only MariaDB needs this port, because MySQL clones over the server's own. The
+ * link to a second site asks before there is a connection that would tell which
+ * server this is, and then always gets the port.
+ */
 static unsigned copy_port(void *context)
 {
     const struct mysql_session *session = context;
@@ -108,7 +112,10 @@ static unsigned copy_port(void *context)
                : 0;
 }
 
-/* The package's server would have the same configuration and socket, or the same data. */
+/*
+ * The distribution's service is named if its server would conflict with this
+ * one: if it has the same configuration and socket, or the same data.
+ */
 static void name_unit(const struct ocf *ocf, struct unit *unit)
 {
     char datadir[MYSQL_PATH_BYTES];
@@ -122,7 +129,10 @@ static void name_unit(const struct ocf *ocf, struct unit *unit)
         snprintf(unit->names, sizeof unit->names, "mariadb mysql mysqld");
 }
 
-/* New data do not help a server that fails these checks. */
+/*
+ * If the node fails the checks of a start, new data would not help. So the old
+ * ones stay in place.
+ */
 static int set_aside(void *context)
 {
     const struct mysql_session *session = context;

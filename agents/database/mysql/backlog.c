@@ -15,7 +15,10 @@
 
 enum {
     PAUSE_MS = 5,
-    LOCKS_MS = 200, /* InnoDB does not renew a list that is read more often */
+    /*
+     * InnoDB does not refresh its lists of locks if they are read more often.
+     */
+    LOCKS_MS = 200,
     BLOCKED_MS = 1000,
     ANSWER_MS = 2000
 };
@@ -82,7 +85,11 @@ int mysql_backlog_await(void *context, uint64_t until_ms)
     return rc;
 }
 
-/* The server counts a transaction as received when it has its last event. */
+/*
+ * Waits until the server has applied what it has received. That excludes a
+ * transaction which is only partly there: the server counts one as received
+ * when it has its last event.
+ */
 static bool applies_by(struct mysql_conn *conn, uint64_t until_ms)
 {
     const struct mysql_dialect *dialect = mysql_dialect_of(conn);

@@ -31,7 +31,10 @@ static int kill_matching(struct mysql_conn *conn, const char *which,
     int count = (int)(found.len / sizeof *ids);
 
     for (int i = 0; i < count; i++) {
-        /* A client that is missed could be told that its write committed. */
+        /*
+         * A failed KILL is an error, because that client could later be told
+         * that its write has committed.
+         */
         if (!mysql_conn_exec(conn, "KILL CONNECTION %" PRIu64, ids[i]) &&
             mysql_conn_errno(conn) != NO_SUCH_THREAD)
             count = -1;

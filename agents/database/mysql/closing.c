@@ -23,7 +23,10 @@ enum {
     ROLLBACK_MS = 500
 };
 
-/* Fewer rows are rolled back in a moment. */
+/*
+ * A statement that has changed fewer rows is rolled back in a moment, so the
+ * agent just waits for it.
+ */
 static const char LARGE_STATEMENT[] =
     "info IS NOT NULL AND id IN (SELECT trx_mysql_thread_id FROM "
     "information_schema.innodb_trx WHERE trx_rows_modified>1000)";
@@ -93,8 +96,11 @@ static bool read_if_dispensable(const struct database *database,
            !record->unlogged && site_may_open(record);
 }
 
-/* Each member must answer, or the promotion would wait for this node's crash recovery. All clients are
- * disconnected by now, so a later commit is not acknowledged. */
+/*
+ * Whether every member answers, and has all of this server's writes. Otherwise
+ * the promotion would have to wait for this node's crash recovery. All clients
+ * are disconnected by now, so no client is told of a later commit.
+ */
 static bool have_all_writes(const struct mysql_session *session,
                             const struct record *record)
 {
@@ -110,7 +116,10 @@ static bool have_all_writes(const struct mysql_session *session,
     return count > 0;
 }
 
-/* True: it did not end soon, and the server has been killed. */
+/*
+ * Disconnects the clients while a large statement runs. True: its rollback did
+ * not end soon, and the server has been killed.
+ */
 static bool end_large_statement(struct mysql_session *session)
 {
     const struct database *database = session->database;
@@ -130,7 +139,10 @@ static bool end_large_statement(struct mysql_session *session)
     barrier = mysql_read_only_bar(database, conn);
     if (barrier == NULL)
         return false;
-    /* A MyISAM table that is open would count as crashed. */
+    /*
+     * Closes the tables before the server may be killed. A MyISAM table that is
+     * open would count as crashed (myisam.h).
+     */
     mysql_conn_close(mysql_login_send(database, "lock_wait_timeout=1",
                                       "FLUSH LOCAL TABLES", &(uint64_t){0}));
     if (!mysql_clients_await(conn, MYSQL_CLIENTS_KILLED " AND info IS NOT NULL",
@@ -141,7 +153,10 @@ static bool end_large_statement(struct mysql_session *session)
     return session->killed;
 }
 
-/* `node` is one of the members. */
+/*
+ * `node` needs no check of its own: it is one of the members, and all of them
+ * are checked.
+ */
 bool mysql_closing_drain(void *context, const char *node)
 {
     (void)node;
@@ -163,7 +178,11 @@ static int set_read_only(struct mysql_session *session)
         if (!mysql_clients_hold_grants(conn, 0))
             mysql_events_update(database, conn);
     }
-    /* The resident process demotes only a primary that is being replaced, whose standbys have left. */
+    /*
+     * In a step of the resident process, waiting commits get no time for their
+     * acknowledgement. That process demotes only a primary that is being
+     * replaced, and its standbys have left.
+     */
     return mysql_read_only_close(
         database, conn,
         database->urgent
@@ -191,7 +210,10 @@ int mysql_closing_close(struct mysql_session *session)
                    ? start_again(session)
                    : 1;
     case EBUSY:
-        /* A shutdown would end the waits too. */
+        /*
+         * The server is killed, because a shutdown would end the waits, and may
+         * report those writes as committed.
+         */
         if (session->database->purpose == DATABASE_TO_STOP)
             program_kill(session->ocf);
         return database_trouble(session->database,

@@ -51,7 +51,11 @@ static const char EQUAL[] =
     "'mandatory_roles','default_password_lifetime','max_user_connections',"
     "'max_statement_time','max_execution_time','idle_transaction_timeout'";
 
-/* The name SYSTEM says nothing, and system_time_zone depends on the season of the start. */
+/*
+ * The time zone is compared by its offsets. Its name may be SYSTEM, which says
+ * nothing, and system_time_zone depends on the season in which the server was
+ * started.
+ */
 #define ZONE_OFFSET(day)                                                       \
     "TIMESTAMPDIFF(MINUTE, '" day "', CONVERT_TZ('" day "', '+00:00', "        \
     "@@GLOBAL.time_zone))"
@@ -281,7 +285,7 @@ void mysql_compare(const struct mysql_session *session,
     if (inspection_is_promoted(inspection) != session->writable ||
         !inspection_is_due(inspection, row))
         return;
-    /* The next minute's stamp then differs. */
+    /* No real stamp has this value, so the row is due again in a minute. */
     if (!(session->writable ? publish_tables : compare_tables)(session,
                                                                inspection))
         inspection_watch(inspection, row, UINT64_MAX);

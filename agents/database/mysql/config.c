@@ -175,7 +175,10 @@ int mysql_config_compare(const struct ocf *ocf, const char *path)
     return same ? 0 : other.answered ? EINVAL : ETIMEDOUT;
 }
 
-/* It gets a directory that it cannot write, so that it leaves the running server's files alone. */
+/*
+ * The trial gets a data directory that it cannot write to, so that it leaves
+ * the running server's files alone.
+ */
 static void begin_trial(const struct ocf *ocf, bool mysql, const char *path,
                         struct argv *argv)
 {
@@ -189,7 +192,10 @@ static void begin_trial(const struct ocf *ocf, bool mysql, const char *path,
         argv_add(argv, "--aria-log-dir-path=%s", run);
 }
 
-/* It exits with 0 if a plugin rejects a value. */
+/*
+ * The server exits with 0 even if a plugin rejects a value, so its message is
+ * checked too.
+ */
 static int validate(const struct ocf *ocf, bool mysql, const char *path,
                     const char *word, const struct argv *more,
                     char error[LAUNCH_LINE_MAX])
@@ -222,7 +228,10 @@ int mysql_config_list(const struct ocf *ocf, bool mysql, const char *path,
     return capture(ocf, &argv, MYSQL_CONFIG_ASK_MS, word, help, line);
 }
 
-/* MySQL's line about an unknown character set is not marked as an error. */
+/*
+ * MySQL does not mark its line about an unknown character set as an error. If
+ * the only error is "Aborting", a second run looks for that line.
+ */
 int mysql_config_validate(const struct ocf *ocf, bool mysql, const char *path,
                           const struct argv *more, char error[LAUNCH_LINE_MAX])
 {

@@ -93,7 +93,10 @@ static int await(my_socket handle, my_bool reads, int timeout_ms)
     return budget_poll(handle, reads ? POLLIN : POLLOUT, deadline);
 }
 
-/* A client that has asked for TLS has an error of its own, which quotes the server's. */
+/*
+ * A client that has asked for TLS gets an error of the client library instead
+ * of 1040, whose text quotes the server's error.
+ */
 bool mysql_conn_is_full(uint64_t error, const char *text)
 {
     return error == 1040 ||
@@ -193,7 +196,10 @@ struct mysql_conn *mysql_conn_open(const struct mysql_conn_target *target,
     library.mysql_optionsv(conn->mysql, MYSQL_OPT_CONNECT_TIMEOUT, &second);
     library.mysql_optionsv(conn->mysql, MYSQL_OPT_PROTOCOL, &protocol);
     library.mysql_optionsv(conn->mysql, MARIADB_OPT_IO_WAIT, await);
-    /* libmariadb 3.4 otherwise refuses a server without TLS, here too. */
+    /*
+     * Otherwise libmariadb 3.4 refuses a server without TLS, even on these
+     * connections.
+     */
     library.mysql_optionsv(conn->mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &off);
     library.mysql_optionsv(conn->mysql, MYSQL_OPT_SSL_ENFORCE, &tls);
     if (target->socket == NULL && !target->remote)
@@ -256,8 +262,12 @@ static bool run(struct mysql_conn *conn, const char *sql)
 #define SCHEMA "information_schema."
 static const char PROCESS_LIST[] = SCHEMA "processlist";
 
-/* A longer column would need a file again, and the server ends a session that exceeds max_allowed_packet.
- * The statements of clients may have any bytes. */
+/*
+ * Adds a column of the process list as an SQL literal. The text is cut, because
+ * a longer column would need a temporary file again, and the server ends a
+ * session that exceeds max_allowed_packet. A client's statement may have any
+ * bytes, so those beyond ASCII are replaced.
+ */
 static void add_literal(struct mysql_conn *conn, const char *text, bool is_info,
                         struct buf *sql)
 {
@@ -305,7 +315,10 @@ static bool run_on_shown_list(struct mysql_conn *conn, char *query)
     return conn->lacks_tmpdir;
 }
 
-/* A directory that is full, missing or read-only has an error number of its own. */
+/*
+ * Any error of the server leads to the fallback. A tmpdir that is full, missing
+ * or read-only gives a different error number in each case.
+ */
 static bool run_on_list(struct mysql_conn *conn, char *query)
 {
     if (conn->lacks_tmpdir)

@@ -132,8 +132,11 @@ static int64_t rate(const struct ocf *ocf)
     return bytes > 0 && bytes < MEGABYTE ? MEGABYTE : bytes;
 }
 
-/* Whether writes may have bypassed the log, without a barrier (logging.h) that stops a backup of them. A relay
- * writes none: its new base only marks its standbys as diverged. */
+/*
+ * Whether writes may have bypassed the binary log, with no barrier (logging.h)
+ * to stop a backup that lacks them. A relay writes no barrier: its new base
+ * only marks its standbys as diverged.
+ */
 static bool may_be_unlogged(const struct database *database, const char *donor)
 {
     struct record record;
@@ -146,7 +149,10 @@ static bool may_be_unlogged(const struct database *database, const char *donor)
            own != NULL && own->diverged;
 }
 
-/* After the command has failed, the next attempt copies from the donor. NULL: so does this one. */
+/*
+ * Returns copy_command, or NULL if the donor has to send this copy. After the
+ * command has failed, the next attempt copies from the donor.
+ */
 static const char *choose_command(const struct mysql_session *session,
                                   const char *donor,
                                   const struct smallfile_dir *dir)
@@ -179,7 +185,11 @@ static int start_mariadb(const struct mysql_session *session, const char *donor,
     const bool kept = mysql_paths_has(ocf, MYSQL_IN_DATA, MYSQL_COPY_KEPT);
     const bool stuck = kept && mysql_backup_is_stuck(ocf, session->conn);
     const bool unused = kept && mysql_backup_is_unused(ocf, session->conn);
-    /* A donor's copy may be all that is left of that donor's writes. */
+    /*
+     * Only a restored backup that was never used may be deleted. An unused copy
+     * from a donor stays, because it may be all that is left of that donor's
+     * writes.
+     */
     const bool disposable = stuck && unused;
 
     return mysql_paths_write(ocf, MYSQL_IN_DATA, "hotwarm.disposable",
@@ -314,7 +324,10 @@ static int steer(const struct mysql_session *session, const char *source,
 
     if (rc != 0)
         return rc == MYSQL_DISK_SPACE_DELETE ? delete_data(ocf, keep) : rc;
-    /* Removing the parameter ends a command that hangs. */
+    /*
+     * The administrator can end a command that hangs by removing the parameter
+     * copy_command.
+     */
     if (smallfile_exists(dir, "command") &&
         *ocf_text(ocf, MYSQL_COPY_COMMAND) == '\0' &&
         mysql_copy_clean_up(ocf) != OCF_SUCCESS)
@@ -326,8 +339,11 @@ static int steer(const struct mysql_session *session, const char *source,
            mysql_paths_write(ocf, MYSQL_IN_DATA, RATE, now) != 0;
 }
 
-/* The other site cannot read the record. It is asked until its offer has arrived. A standby there is
- * tried first, to spare the primary. */
+/*
+ * The other site cannot read the record, so the ticket goes there through the
+ * link. The request is repeated until the donor's offer has arrived. A standby
+ * there is asked first, to spare the primary.
+ */
 static void pass_ticket(const struct database *database,
                         const struct smallfile_dir *dir,
                         char ticket[RECORD_TICKET_BYTES])
@@ -464,7 +480,10 @@ static int set_gtid_state(const struct ocf *ocf, struct mysql_conn *conn)
     return error;
 }
 
-/* MySQL keeps its GTIDs in a table, which the copy includes. */
+/*
+ * Only MariaDB needs its GTIDs set. MySQL keeps them in a table, which the copy
+ * includes.
+ */
 int mysql_copy_continue(const struct database *database,
                         struct mysql_conn *conn)
 {
@@ -506,7 +525,10 @@ int mysql_copy_send(const struct database *database, struct mysql_conn *conn,
     snprintf(
         port, sizeof port, "%u",
         database_port(database, node, (unsigned)strtoul(ticket, NULL, 10)));
-    /* The server's own list grows with each term, and may not fit. */
+    /*
+     * The state is rebuilt from the position, because the server's own list
+     * grows with each term, and may not fit.
+     */
     mysql_position_state(&position, state);
     mysql_paths_file(ocf, MYSQL_IN_RUN, MYSQL_LOGIN_OPTIONS, login);
     mysql_paths_file(ocf, MYSQL_IN_RUN, key_name, key_file);

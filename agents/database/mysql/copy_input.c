@@ -39,9 +39,13 @@ static bool add_variables(struct mysql_conn *conn,
     return true;
 }
 
-/* MySQL. Data that stay for good keep these paths in their dictionary, where `browse` cannot see them. The
- * swap moves the system tablespace and the usual undo files, and the server finds those by its options.
- * A path that is more than one line becomes "/", which `browse` always refuses. */
+/*
+ * Lists MySQL's tablespaces that have an absolute path, for data that stay for
+ * good. Such data have these paths only in their dictionary, where the script's
+ * `browse` cannot see them. The system tablespace and the usual undo files are
+ * left out: the swap moves them, and the server finds them by its options. A
+ * path that is more than one line becomes "/", which `browse` always refuses.
+ */
 static bool add_outside(const struct ocf *ocf, struct mysql_conn *conn,
                         struct buf *text)
 {
@@ -130,7 +134,10 @@ static void add_configured(const struct ocf *ocf, const char *const *names,
     }
 }
 
-/* The server drops an extension. */
+/*
+ * Adds a log's base name as the server would derive it from the option, which
+ * is without an extension.
+ */
 static void add_basename(const struct ocf *ocf, const char *log,
                          bool with_index, struct buf *text)
 {
@@ -189,12 +196,18 @@ int mysql_copy_input_stopped(const struct ocf *ocf)
     add_basename(ocf, "relay_log", true, &text);
     add(&text, "log_error", ocf_text(ocf, MYSQL_LOG));
     add_own_files(ocf, &text);
-    /* Only a server knows these, so `browse` has to refuse. */
+    /*
+     * Only a running server can list the tablespaces outside its directory.
+     * This line makes the script's `browse` refuse the data.
+     */
     add(&text, "outside", "0 /");
     return save(ocf, "hotwarm.layout", &text);
 }
 
-/* CLONE compares these with the donor's, although they say nothing about the files. */
+/*
+ * CLONE refuses a recipient on which these differ from the donor's, although
+ * they say nothing about the files.
+ */
 #define COMPARED                                                               \
     "'character_set_server','collation_server','character_set_filesystem'"
 
@@ -228,7 +241,10 @@ static int write_options(const struct mysql_session *session, const char *donor)
         return OCF_FAIL(session->ocf, 1, "cannot query the server: %s",
                         mysql_conn_error(session->conn));
     }
-    /* The keys of encrypted tables are encrypted again, with this node's keyring. */
+    /*
+     * CLONE encrypts the keys of encrypted tables again, so the empty server
+     * needs this node's keyring.
+     */
     if (mysql_paths_option(session->ocf, "early_plugin_load", plugins))
         add_option(&text, "early_plugin_load", plugins);
     /* If the donor does not answer, CLONE will say why. */
@@ -255,7 +271,10 @@ int mysql_copy_input_clone(const struct mysql_session *session,
         write_options(session, donor) != 0)
         return 1;
     mysql_paths_file(ocf, MYSQL_IN_DATA, MYSQL_COPY_DIRECTORY "/new", path);
-    /* CLONE adds connections while it is slow. On a full link they starve each other, and time out. */
+    /*
+     * CLONE opens more connections while it is slow. On a saturated link
+     * between the sites, they would starve each other and time out.
+     */
     if (strcmp(donor, SITE_NODE) == 0)
         buf_printf(&text, "SET GLOBAL clone_max_concurrency=1;\n");
     buf_printf(&text,

@@ -14,7 +14,10 @@
 #include "agents/database/mysql/source.h"
 #include "agents/database/support/budget.h"
 
-/* They belong to a node or a role, are the server's state, or are the agent's to set. */
+/*
+ * These settings are not compared between nodes. They belong to one node or
+ * role, show the server's state, or are set by the agent.
+ */
 static const char *const own_settings[] = {"server_id",
                                            "server_u*id",
                                            "hostname",
@@ -67,7 +70,10 @@ static const char *const derived_settings[] = {
     "back_log",          "host_cache_size",   "open_files_limit",
     "thread_cache_size", "innodb_open_files", NULL};
 
-/* Besides numbers and flags. */
+/*
+ * The settings that hold no secret, besides those whose value is a number or a
+ * flag.
+ */
 static const char *const plain_settings[] = {
     "*_mode",          "concurrent_insert",
     "use_stat_tables", "max_*",
@@ -159,8 +165,12 @@ static void add_settings(struct mysql_conn *conn, bool writable,
     }
 }
 
-/* Pools keep transactions open that have only read: those must not make a restart refuse. trx_started is in
- * the system's time zone. */
+/*
+ * Lists the long statements, and the long transactions that have written.
+ * Connection pools keep transactions open that have only read, and those must
+ * not make a restart refuse. The session takes the system's time zone, because
+ * trx_started is in that.
+ */
 static void add_statements(struct mysql_conn *conn, struct details *details)
 {
     mysql_conn_exec(conn, "SET SESSION time_zone=SYSTEM");

@@ -38,7 +38,10 @@ static bool has_applied(struct mysql_conn *conn, const char *received)
                             received) == 1;
 }
 
-/* source_ssl fails with a source that has no TLS. This server's setup stands for the source's. */
+/*
+ * source_ssl fails with a source that has no TLS. The agent assumes that the
+ * source has TLS if this server has it.
+ */
 static bool follow(struct mysql_conn *conn, const char *address, int64_t port,
                    const char *user, const char *password)
 {
@@ -58,14 +61,20 @@ static bool follow(struct mysql_conn *conn, const char *address, int64_t port,
                            address, port, user, password, tls);
 }
 
-/* The source is read-only, so it has nothing beyond `until`. */
+/*
+ * Replication needs no UNTIL: the source is read-only, so it has nothing beyond
+ * `until`.
+ */
 static bool fetch(struct mysql_conn *conn, const struct position *until)
 {
     (void)until;
     return mysql_conn_exec(conn, "START REPLICA");
 }
 
-/* Semi-sync is off meanwhile, because no standby is connected yet. */
+/*
+ * Semi-sync is turned off meanwhile. No standby is connected yet, so the commit
+ * would wait for ever.
+ */
 bool mysql_dialect_mysql_log_empty(struct mysql_conn *conn, const char *gtid)
 {
     return mysql_conn_exec(conn, "SET @semi=@@rpl_semi_sync_source_enabled") &&
@@ -101,8 +110,12 @@ static bool begin_term(struct mysql_conn *conn, uint64_t term)
            mysql_dialect_mysql_mark(conn, uuid, term);
 }
 
-/* The hash is crypt's SHA-256 with a salt of 20 characters, where crypt allows only 16. But the server
- * also reads a prefix "rounds=5000$" as crypt does, which leaves 8. */
+/*
+ * Computes the hash of caching_sha2_password with crypt. That hash is crypt's
+ * SHA-256 with a salt of 20 characters, where crypt allows only 16. But the
+ * server reads a prefix "rounds=5000$" in the salt as crypt does, and that
+ * leaves only 8 characters.
+ */
 static bool set_hash(struct mysql_conn *conn, const char *user,
                      const char *host, const char *password)
 {

@@ -62,7 +62,11 @@ static bool read_needs(const struct smallfile_dir *dir, struct needs *needs)
     return true;
 }
 
-/* Servers outside the cluster may have the same small server_id by chance. */
+/*
+ * Whether both positions have an author that the agent has assigned. A small
+ * server_id proves nothing, because servers outside the cluster may have the
+ * same one by chance.
+ */
 static bool shares_a_term(const struct position *own,
                           const struct position *donor)
 {
@@ -103,7 +107,10 @@ static bool find_own_writes(struct mysql_conn *conn,
     return false;
 }
 
-/* The agent's account is only local, so a running server answers with a refusal. */
+/*
+ * Whether that node's server runs. The agent's account is only local, so the
+ * login fails, but a refusal is enough of an answer.
+ */
 static bool answers(const struct database *database, const char *node)
 {
     const struct mysql_conn_target target = {

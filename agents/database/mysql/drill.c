@@ -3,7 +3,10 @@
 #include "agents/database/mysql/session.h"
 #include "agents/database/support/drill_step.h"
 
-/* Accounts are replicated, so a temporary one proves as much as the application's. */
+/*
+ * The drill uses a temporary account. Accounts are replicated, so that proves
+ * as much as the application's account would.
+ */
 static bool scratch(struct drill_link *link, enum drill_scratch what)
 {
     struct mysql_session *session = link->context;
@@ -11,7 +14,10 @@ static bool scratch(struct drill_link *link, enum drill_scratch what)
     if (mysql_session_connect(session) != 0)
         return false;
     struct mysql_conn *conn = session->conn;
-    /* read_only does not stop the agent, and a standby would diverge. */
+    /*
+     * read_only does not stop the agent's account, and its writes would make a
+     * standby diverge.
+     */
     if (mysql_conn_count(conn, "SELECT @@read_only IN ('0', 'OFF')") != 1)
         return drill_step_fail(link, "the server is read-only");
     if (mysql_conn_count(
@@ -33,8 +39,11 @@ static bool scratch(struct drill_link *link, enum drill_scratch what)
                             mysql_conn_quote(conn, link->password)) &&
             mysql_conn_exec(conn, "GRANT INSERT, SELECT ON " DRILL_TABLE
                                   " TO " DRILL_NAME);
-    /* This exempts the account from init_connect, which may need rights that it lacks. On MySQL, it would also
-     * override read_only. */
+    /*
+     * This exempts the account from init_connect, which may need rights that it
+     * lacks. MySQL's account does not get the privilege, because there it would
+     * also override read_only.
+     */
     if (good && what == DRILL_CREATE && mysql_conn_is_mariadb(conn) &&
         mysql_conn_count(conn, "SELECT @@init_connect <> ''") == 1)
         good = mysql_conn_exec(conn,

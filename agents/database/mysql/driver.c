@@ -113,7 +113,10 @@ static int apply_relay_log(struct mysql_session *session)
         if (ocf_now_ms() >= until)
             return EINPROGRESS;
         if (ocf_now_ms() >= check_ms) {
-            /* Pacemaker promotes no other node while this action runs. */
+            /*
+             * The action does not wait for a client's lock, because Pacemaker
+             * promotes no other node while it runs.
+             */
             if (mysql_backlog_is_blocked(conn))
                 return EINPROGRESS;
             check_ms = ocf_now_ms() + BLOCKED_MS;
@@ -135,7 +138,10 @@ static void log_unapplied(const struct mysql_session *session)
             *applier != '\0' ? applier : own);
 }
 
-/* Replay may have left a gap until it stopped. */
+/*
+ * Stops replication, and then looks for a gap (displaced.h). Replay can leave
+ * one at any time until it has stopped.
+ */
 static int stop_and_examine(struct mysql_session *session)
 {
     if (!mysql_source_stop(session->ocf, session->conn, "") ||
@@ -146,7 +152,10 @@ static int stop_and_examine(struct mysql_session *session)
     return rc == EBUSY ? EINPROGRESS : rc;
 }
 
-/* Unless it `applies` the relay log, that is dropped. */
+/*
+ * Stops replication. With `applies`, the relay log is applied first; otherwise
+ * it is dropped.
+ */
 static int stop_replication(struct mysql_session *session, bool applies)
 {
     struct mysql_conn *conn = session->conn;
@@ -156,7 +165,10 @@ static int stop_replication(struct mysql_session *session, bool applies)
     bool recovering, resumed;
     int rc = 0;
 
-    /* MariaDB applies nothing after an errant transaction. */
+    /*
+     * MariaDB applies nothing after an errant transaction, so harmless ones
+     * have to be dropped before the relay log is applied.
+     */
     if (followed && mysql_conn_is_mariadb(conn) && mysql_dialect_state(conn) &&
         mysql_harmless_drop(session) != 0)
         return mysql_source_stop(ocf, conn, "IO_THREAD")
@@ -168,7 +180,11 @@ static int stop_replication(struct mysql_session *session, bool applies)
         return 0;
     if (mysql_errant_note_filter(ocf, conn) != 0)
         return 1;
-    /* Once the relay log is being recovered, gtid_slave_pos may have gone back. */
+    /*
+     * Once the relay log is being recovered, gtid_slave_pos may have gone back.
+     * It is then not compared with the binary log, where replicated writes
+     * would look errant.
+     */
     recovering = strcmp(mysql_conn_text(conn, "Using_Gtid"), "No") == 0 &&
                  mysql_source_is_stopped(conn, "IO");
     resumed = mysql_conn_is_mariadb(conn) && followed &&
@@ -184,7 +200,10 @@ static int stop_replication(struct mysql_session *session, bool applies)
 
     if (examined != 0)
         return examined;
-    /* The missing transaction may be only in this relay log. */
+    /*
+     * After a gap, the relay log is not reset, because it may have the only
+     * copy of the missing transaction.
+     */
     if (mysql_errant_has_gap(ocf))
         rc = 1;
     /* The crash marker then stays, so that no promotion relies on this node's position. */
@@ -223,7 +242,10 @@ static int demote(void *context)
     return mysql_myisam_bar_promotion(session->database);
 }
 
-/* A power cut may have damaged the file with the setting. */
+/*
+ * A standby that cannot be asked, or has crashed, may be delayed: a power cut
+ * may have damaged the file that stores its delay.
+ */
 static bool is_delayed(void *context)
 {
     struct mysql_session *session = context;
@@ -249,7 +271,10 @@ static int suspend(void *context, const struct position *base)
     return base != NULL ? stop_replication(session, false) : 0;
 }
 
-/* The server does not say who holds the lock. */
+/*
+ * All clients are disconnected, because the server does not say which one holds
+ * the lock.
+ */
 static bool unblock(void *context)
 {
     struct mysql_session *session = context;
@@ -360,8 +385,11 @@ static int fetch_from(struct mysql_session *session, const char *node,
     return rc == EINPROGRESS || mysql_errant_has_gap(session->ocf) ? 1 : rc;
 }
 
-/* Gives the data a position that no other node has. With the baseline before it, they are
- * reported as foreign. ENODATA: that has settled the claim. */
+/*
+ * Gives the data a position that no other node has. The baseline (errant.h) is
+ * recorded before that write, so they are reported as foreign. ENODATA: this
+ * has succeeded, and the claim is settled.
+ */
 static int set_apart(struct mysql_session *session)
 {
     const struct database *database = session->database;
@@ -429,7 +457,11 @@ static int resume(struct mysql_session *session, const char *node)
     return rc;
 }
 
-/* A new source ends the relay log and its crash marker, so the status must first have shown a loss. */
+/*
+ * Changing the source removes the relay log and the crash marker. If this call
+ * finds that acknowledged writes may be lost, it returns EINPROGRESS, so that a
+ * status reports the loss before the marker goes.
+ */
 static int stop_for_new_source(struct mysql_session *session)
 {
     const bool shown =
@@ -470,7 +502,10 @@ static int follow_delayed(void *context, const char *node, unsigned delay_s)
         return 0;
     if (rc == 0)
         rc = settle_claim(session, node, true);
-    /* Success would announce the server for reads. */
+    /*
+     * This must not return 0, or the server would be announced for reads
+     * although it does not follow `node`.
+     */
     if (rc == EINPROGRESS || rc == ENODATA)
         return database_trouble(session->database, "this former replica %s",
                                 rc == ENODATA ? "is not accepted: see the log"
@@ -516,7 +551,10 @@ static int follow(void *context, const char *node)
 
 /* --- full copies --- */
 
-/* The first connection after a swap would mark that copy as complete. */
+/*
+ * The first connection after a swap marks that copy as complete. So the agent
+ * connects before it drops the copy, or the mark would appear afterwards.
+ */
 static int forget_copy(void *context)
 {
     struct mysql_session *session = context;
@@ -552,9 +590,12 @@ static int rebuild(void *context, const char *node,
     return mysql_session_await(session);
 }
 
-/* MariaDB. A copy takes its position from gtid_slave_pos too, which a dump with --gtid sets to that
- * of another server. Otherwise it stays: a primary refuses the change if a client commits
- * meanwhile. */
+/*
+ * Resets MariaDB's gtid_slave_pos if it names writes that this server lacks.
+ * Loading a dump with --gtid sets it to another server's position, and a copy
+ * would inherit that. A correct value is left alone, because a primary refuses
+ * the change if a client commits meanwhile.
+ */
 static bool correct_slave_pos(struct mysql_conn *conn)
 {
     struct position applied, logged;

@@ -9,7 +9,10 @@
 
 enum { STATEMENT_BYTES = 2048, DISABLE_MS = 500 };
 
-/* MariaDB's information_schema.events needs a temporary file. */
+/*
+ * On MariaDB this reads mysql.event, because information_schema.events needs a
+ * temporary file, and the tmpdir may be full.
+ */
 #define EVENTS                                                                 \
     "/*M! (SELECT db AS event_schema, name AS event_name, definer, status, "   \
     "modified AS last_altered, character_set_client, collation_connection "    \
@@ -39,7 +42,10 @@ static const char FILL[] =
     "REPLACE INTO mysql.hotwarm_events SELECT event_schema, "
     "event_name, " ENABLED " FROM " EVENTS " WHERE " DECIDED;
 
-/* A standby must not run FILL on its own events. */
+/*
+ * The list is replicated as rows. As a statement, FILL would run on each
+ * standby's own events, which are all disabled.
+ */
 static const char AS_ROWS[] =
     "sql_log_bin=1, binlog_format=ROW, sql_safe_updates=0";
 
@@ -56,8 +62,12 @@ static bool has_list(struct mysql_conn *conn)
                "table_schema='mysql' AND table_name='hotwarm_events'") > 0;
 }
 
-/* ALTER EVENT stores the session's user and character sets, so it is given the event's. A
- * definer that is a role has no host. Disabling keeps the time, so that the list stays valid. */
+/*
+ * ALTER EVENT stores the session's user and character sets, so this gives it
+ * those of the event. A definer that is a role has no host. Disabling keeps the
+ * time of the event's last change, or the next primary would not enable it
+ * (events.h).
+ */
 static bool switch_one(struct mysql_conn *conn, bool on)
 {
     char statement[STATEMENT_BYTES];
@@ -131,7 +141,10 @@ bool mysql_events_adopt(struct mysql_conn *conn)
 
 bool mysql_events_pause(const struct ocf *ocf, struct mysql_conn *conn)
 {
-    /* Briefly, because a failover may be waiting. The next monitor does the rest. */
+    /*
+     * This gets only a short time, because a failover may be waiting. The next
+     * monitor disables the remaining events.
+     */
     if (mysql_conn_is_mariadb(conn) && has_events(conn) && has_list(conn))
         switch_listed(ocf, conn, false, ocf_now_ms() + DISABLE_MS);
     if (!mysql_conn_exec(conn, "SELECT @@event_scheduler='ON' AS runs"))

@@ -179,7 +179,10 @@ bool mysql_former_replica_claim(const struct database *database,
         return false;
     }
     *claimed = true;
-    /* Without log_slave_updates, the binary log is empty. It then begins here. */
+    /*
+     * Without log_slave_updates, the replica's binary log is empty. It is made
+     * to begin at the claimed GTID.
+     */
     return *mysql_conn_text(conn, "logged") != '\0' ||
            mysql_conn_exec(conn, "SET GLOBAL gtid_binlog_state=%s",
                            mysql_conn_quote(conn, claim.gtid));
@@ -275,7 +278,10 @@ static const char *judge_answer(const struct claim *claim,
     return NULL;
 }
 
-/* Whether any node that has its newest write has its whole history. */
+/*
+ * Whether the newest write has a server_id that the agent has assigned. Any
+ * node that has such a write also has its whole history.
+ */
 static bool is_unique(const struct position *position)
 {
     return position->count > 0 &&

@@ -10,7 +10,10 @@
 #include "agents/database/mysql/param.h"
 #include "agents/database/support/budget.h"
 
-/* Long enough to find out that the group is silent, which spares later calls the wait. */
+/*
+ * Long enough for the store to find out that the group is silent. Later calls
+ * then need not wait again.
+ */
 enum { GROUP_MS = RECORD_STORE_PROMPT_MS + 500 };
 
 static void open_store(const struct database *database,

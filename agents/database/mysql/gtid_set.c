@@ -286,7 +286,10 @@ static void describe(const struct set *set, struct position *position)
     size_t room, promoted;
     bool exact = !set->has_gaps;
 
-    /* Otherwise one of them would pass for the newest author. */
+    /*
+     * A digest stands for the UUIDs that were never promoted. Without it, one
+     * of them would pass for the newest author.
+     */
     if (unpromoted > 1 || (unpromoted == 1 && set->has_gaps))
         mysql_position_add(&digest, set->unpromoted,
                            POSITION_SUBSET "%016" PRIx64,

@@ -21,7 +21,10 @@
 #include "agents/database/support/startup.h"
 #include "lib/buf.h"
 
-/* A server_id is below the agent's ranges (position.h), and above those that people choose. */
+/*
+ * A server that is handed back gets a server_id in this range. It is below the
+ * agent's ranges (position.h), and above the ids that people choose.
+ */
 enum { SERVER_IDS = 100000000, ASK_MS = 10000 };
 
 /* "DOMAIN BINLOG RELAY_LOG WORKERS FORMAT EXPIRY", with "-" for what the option files have. That is decided
@@ -81,7 +84,10 @@ static const char *option_directory(const struct ocf *ocf)
     return startup_first_of(directories, F_OK);
 }
 
-/* The packages' own files stay as they are, and this one is read after them. */
+/*
+ * Appends to the parameter config. Without that, it writes a file of its own
+ * that the server reads last, so that the packages' files stay as they are.
+ */
 static int append(const struct ocf *ocf, const char *text)
 {
     char path[MYSQL_PATH_BYTES];
@@ -99,8 +105,12 @@ static int append(const struct ocf *ocf, const char *text)
     return handback_files_append(ocf, &file, text);
 }
 
-/* Oracle's RPM has the directory, but does not include it. So the server is asked for a file that sorts next to
- * that of `append`. No ordinary start reads its group. */
+/*
+ * Checks that the server reads the directory of option files. Oracle's RPM has
+ * that directory, but does not include it. So the agent writes a test file that
+ * sorts next to that of `append`, and asks the server for its option. No
+ * ordinary start reads the test file's group.
+ */
 static int check_is_read(const struct ocf *ocf)
 {
     char path[MYSQL_PATH_BYTES];
@@ -191,7 +201,10 @@ static int convert(void *context, struct handback *handback)
     int rc;
 
     mysql_socket_unlink(ocf);
-    /* Without the note, this has succeeded before. */
+    /*
+     * The note is removed last. If it is gone, an earlier call has completed
+     * the conversion.
+     */
     if (!mysql_paths_has(ocf, MYSQL_IN_DATA, NOTE))
         return 0;
     mysql_paths_read(ocf, MYSQL_IN_DATA, NOTE, note, sizeof note);
@@ -247,7 +260,11 @@ static const char *unless_configured(const struct ocf *ocf, const char *option,
                                                                       : sql;
 }
 
-/* A log's default name follows from the pid file's, which the service may have elsewhere. */
+/*
+ * Selects the text of the note. It includes the names of the logs, because
+ * their default follows from the name of the pid file, and the service may use
+ * another one.
+ */
 static bool select_note(const struct ocf *ocf, struct mysql_conn *conn)
 {
     const char *format = "'-'", *expiry = "'-'";
@@ -276,7 +293,10 @@ static bool select_note(const struct ocf *ocf, struct mysql_conn *conn)
         format, expiry);
 }
 
-/* Through the binary log, because a standby may still have to apply writes to them. */
+/*
+ * The tables are dropped through the binary log, and not on each node, because
+ * a standby may still have to apply writes to them.
+ */
 static bool drop_tables(struct mysql_conn *conn)
 {
     return mysql_conn_exec(conn, "SET SESSION sql_log_bin=1 "
@@ -293,7 +313,10 @@ static bool drop_tables(struct mysql_conn *conn)
            mysql_conn_exec(conn, "SET SESSION sql_log_bin=0");
 }
 
-/* Replication begins at the next start. MySQL 8.4 would give up after ten attempts. */
+/*
+ * Sets the source, from which the server replicates at its next start. The
+ * retry count is raised, because MySQL 8.4 would give up after ten attempts.
+ */
 static bool set_source(const struct mysql_session *session,
                        const struct handback *handback)
 {
@@ -313,7 +336,10 @@ static bool set_source(const struct mysql_session *session,
                                   "source_retry_count=86400"));
 }
 
-/* One statement, since the connection may lose its rights with them. */
+/*
+ * All of the agent's accounts go in one statement, because this connection may
+ * lose its rights with the first one.
+ */
 static bool drop_own_accounts(struct mysql_conn *conn)
 {
     return mysql_dialect_exec(conn, mysql_dialect_of(conn)->unlock) &&
@@ -370,7 +396,10 @@ static int judge(const struct database *database, struct mysql_conn *conn,
                             mysql_conn_text(conn, "Last_SQL_Error"));
 }
 
-/* Only the new account is known to work. Without one, the unit's word counts. */
+/*
+ * Logs in with the new replication account, the only one that is known to work.
+ * Without such an account, it is enough that the service has started.
+ */
 static int verify(void *context, struct handback *handback)
 {
     const struct database *database =

@@ -108,7 +108,10 @@ void mysql_hosts_resolve(const struct database *database)
     mysql_paths_write(database->ocf, MYSQL_IN_RUN, TRIED, list);
 }
 
-/* An address from before the last reboot may be outdated. */
+/*
+ * Only the run directory counts here, because an address that was stored before
+ * the last reboot may be outdated.
+ */
 bool mysql_hosts_retry_is_due(const struct database *database)
 {
     char text[MYSQL_HOSTS_BYTES], name[MYSQL_HOSTS_BYTES];

@@ -150,7 +150,10 @@ static bool start_tls(struct connection *connection, bool server)
     return SSL_connect(tls) == 1;
 }
 
-/* As read(2). With TLS, only the sender's own end of the stream counts as one. */
+/*
+ * As read(2). With TLS, the stream ends only if the sender has shut it down. A
+ * lost connection is an error, so a truncated copy cannot pass for a whole one.
+ */
 static ssize_t get(const struct connection *from, char *bytes, int size)
 {
     int len;
@@ -297,7 +300,10 @@ static void dismiss(struct caller *caller)
     *caller = (struct caller){.peer.fd = -1};
 }
 
-/* A free place counts as the oldest. */
+/*
+ * Accepts a connection in place of the oldest caller. A free place has the time
+ * 0, and so is taken first.
+ */
 static void admit(struct caller *callers, int listener)
 {
     int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
@@ -313,7 +319,10 @@ static void admit(struct caller *callers, int listener)
     *oldest = (struct caller){.peer.fd = fd, .since_us = now_us()};
 }
 
-/* After a read that returned -1. The handshake's answers fit into the socket's buffer. */
+/*
+ * Whether to keep a caller after a read has returned -1. The handshake never
+ * has to wait for a write, because its answers fit into the socket's buffer.
+ */
 static bool may_say_more(const struct connection *peer)
 {
     if (peer->tls == NULL)
@@ -330,7 +339,7 @@ static const char *hear(struct caller *caller)
     char first, *note = caller->line;
     ssize_t got = 1;
 
-    ERR_clear_error(); /* another caller's */
+    ERR_clear_error(); /* an earlier caller may have left one */
     if (peer->tls == NULL && caller->len == 0 &&
         recv(peer->fd, &first, 1, MSG_PEEK) == 1 &&
         first == SSL3_RT_HANDSHAKE && !start_tls(peer, true))
@@ -451,7 +460,10 @@ struct spool {
     char chunk[CHUNK_BYTES]; /* precedes what is not loaded yet */
 };
 
-/* The stream may be in the middle of a file, so it cannot take the reason to the other node. */
+/*
+ * The reason goes to this node's log. The stream may be in the middle of a
+ * file, so it cannot carry a message to the other node.
+ */
 static _Noreturn void give_up(const struct spool *spool, const char *why)
 {
     openlog("hotwarm-copy", LOG_PERROR, LOG_DAEMON);
@@ -514,7 +526,10 @@ static void pass_on(struct spool *spool)
         load(spool);
 }
 
-/* Also while the file only waits for the output, because the database grows meanwhile. */
+/*
+ * The space is checked also while the spool file does not grow, because the
+ * database on that disk still does.
+ */
 static void check_space(const struct spool *spool)
 {
     struct statvfs disk;

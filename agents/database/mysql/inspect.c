@@ -105,7 +105,7 @@ static bool check_format(const struct check *check)
     return true;
 }
 
-/* Which of them exist depends on the version. */
+/* The settings for the expiry differ between versions, so several are tried. */
 static bool check_expiry(const struct check *check)
 {
     struct mysql_conn *conn = check->conn;
@@ -126,8 +126,11 @@ static bool check_expiry(const struct check *check)
 
 /* --- clients --- */
 
-/* Administrators, and so the agent, are exempt from it. PREPARE runs nothing, and takes only one
- * statement. */
+/*
+ * Administrators are exempt from init_connect, so the agent's own login does
+ * not show an error in it. PREPARE checks the text without running it, but
+ * takes only a single statement.
+ */
 static bool check_init_connect(const struct check *check)
 {
     enum {
@@ -308,7 +311,10 @@ static bool check_source(const struct check *check)
     return true;
 }
 
-/* A connection outlives its account, but each failover needs a new one. */
+/*
+ * Tries a new login at the source. The running replication proves nothing: a
+ * connection outlives its account, but each failover needs a new one.
+ */
 static bool check_account(const struct check *check)
 {
     const struct database *database = check->session->database;
@@ -326,8 +332,13 @@ static bool check_account(const struct check *check)
     return true;
 }
 
-/* What is built in differs between versions, and must not hold up an upgrade. It is only a fact, because
- * a new primary publishes at first what it has found as a standby. */
+/*
+ * Lists what a standby needs if its primary has it. Built-in plugins differ
+ * between versions, and must not hold up an upgrade, so no standby is asked for
+ * them. A standby lists its own only as facts (inspection.h): after a
+ * promotion, it publishes that list at first, and the others would get false
+ * defects.
+ */
 static bool check_shared(const struct check *check)
 {
     if (!mysql_conn_exec(
@@ -413,7 +424,10 @@ static int try_directory(const char *path)
                : 0;
 }
 
-/* The server takes the directories of that list in turn. */
+/*
+ * tmpdir is a list. The server uses its directories in turn, so each one has to
+ * work.
+ */
 static bool check_tmpdir(const struct check *check)
 {
     char list[MYSQL_PATH_BYTES], *rest = list;
@@ -438,7 +452,10 @@ static bool check_tmpdir(const struct check *check)
     return known;
 }
 
-/* Those that hotwarm-mariadb-copy runs, as the donor or as the receiver. */
+/*
+ * Checks the programs that hotwarm-mariadb-copy runs, as the donor or as the
+ * receiver.
+ */
 static bool check_copy(const struct check *check)
 {
     static const char *const programs[] = {"mariabackup", "mbstream",

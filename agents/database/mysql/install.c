@@ -69,7 +69,10 @@ int mysql_install(const struct ocf *ocf, bool mysql, const struct argv *server)
     } else {
         argv_add(&argv, "%s", startup_first_of(installers, X_OK));
         mysql_config_add_file(ocf, &argv);
-        /* With a user, the installer tries to change owners. */
+        /*
+         * --user= overrides a configured user, with which the installer would
+         * try to change the owners of files.
+         */
         argv_add_text(&argv, "--user= --skip-test-db --aria-log-dir-path=. "
                              "--auth-root-authentication-method=socket");
         argv_add(&argv, "--auth-root-socket-user=%s",

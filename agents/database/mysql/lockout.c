@@ -26,7 +26,10 @@ enum { WHICH_BYTES = 1024, LIST_BYTES = RECORD_NODES * 2 * MYSQL_HOSTS_BYTES };
 #define PEER                                                                   \
     "LEFT(host, LENGTH(host) - 1 - LENGTH(SUBSTRING_INDEX(host, ':', -1)))"
 
-/* An account for one address takes precedence over an account for a pattern. */
+/*
+ * Creates a locked account for that address. It takes precedence over the
+ * replication account, whose host is a pattern.
+ */
 static bool lock_out(struct mysql_conn *conn, const char *user,
                      const char *host)
 {
@@ -70,7 +73,11 @@ int mysql_lockout_announce(const struct database *database,
     snprintf(hosts, sizeof hosts, "%s,%s", sources, database->self);
     if (mysql_account_prevents_lock(database->ocf, conn, hosts, why))
         return database_trouble(database, "%s", why);
-    /* A primary that has excluded this node meanwhile did not know these addresses. */
+    /*
+     * The record is read after the addresses are announced. If the primary has
+     * excluded this node meanwhile, it did not know them, and may not have
+     * locked them out. So the node must not connect before it has joined again.
+     */
     open_store(database, &store);
     ok = GROUP_QUERY(&store, "SET",
                      GROUP_KEY(&store, ADDRESSES_KEY, database->self),
@@ -237,7 +244,11 @@ int mysql_lockout_admit(const struct database *database,
 
 /* --- other replicas --- */
 
-/* The cluster's own replicas are counted twice, since they may connect or leave meanwhile. */
+/*
+ * Whether a replica outside the cluster acknowledges writes. The cluster's own
+ * replicas are counted before and after the total, because they may connect or
+ * leave meanwhile.
+ */
 static bool external_acknowledges(struct mysql_conn *conn, const char *own)
 {
     char which[WHICH_BYTES];

@@ -153,7 +153,7 @@ unsigned mysql_login_add_options(const struct ocf *ocf, bool mysql,
 static const char SECURE_ROOT[] =
     "ALTER USER root@localhost IDENTIFIED WITH auth_socket;\n";
 
-/* CLONE refuses a donor with less. */
+/* CLONE refuses a donor whose max_allowed_packet is below 2 MB. */
 static const char CLONE_PACKET[] =
     "SET GLOBAL max_allowed_packet="
     "CAST(GREATEST(@@GLOBAL.max_allowed_packet, 2097152) AS UNSIGNED);\n";
@@ -303,8 +303,11 @@ static struct mysql_conn *begin_session(struct mysql_conn *conn,
     return NULL;
 }
 
-/* The server may still have the stored password. So that is replaced only if the account was
- * dropped, and a password policy refuses to create it again. */
+/*
+ * Creates the agent's account again. It keeps the stored password, which the
+ * server may still have. A new one is made only if the account was dropped, and
+ * a password policy refuses to create it with the old one.
+ */
 static void restore_account(const struct ocf *ocf, struct mysql_conn *conn)
 {
     bool again = mysql_dialect_exec(conn, mysql_dialect_of(conn)->unlock);

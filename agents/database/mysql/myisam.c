@@ -16,7 +16,10 @@
 static const char MARKER[] = "hotwarm.myisam";
 static const char EMPTIED[] = "hotwarm.emptied";
 
-/* In the index file's header. The first write raises it, and closing the table lowers it. */
+/*
+ * The offset of the open count in the index file's header. The first write
+ * raises that count, and closing the table lowers it.
+ */
 enum { OPEN_COUNT_AT = 24 };
 
 static bool was_open(const char *index)
@@ -40,7 +43,9 @@ int mysql_myisam_check(const struct ocf *ocf)
     glob_t found;
     int error;
 
-    /* A shutdown removes both. */
+    /*
+     * A clean shutdown removes both files, so without them there was no crash.
+     */
     if (!mysql_paths_has(ocf, MYSQL_IN_DATA, "ibtmp1") &&
         !mysql_paths_has(ocf, MYSQL_IN_DATA, "ddl_recovery.log"))
         return 0;
@@ -67,7 +72,10 @@ int mysql_myisam_check(const struct ocf *ocf)
     return mysql_paths_write(ocf, MYSQL_IN_DATA, MARKER, index);
 }
 
-/* The other engines that are left out keep no rows on this node's disk. */
+/*
+ * Looks for a table whose rows CLONE has left out. The listed engines other
+ * than InnoDB keep no rows on this node's disk, so they lose nothing.
+ */
 int mysql_myisam_check_clone(const struct ocf *ocf, struct mysql_conn *conn)
 {
     const char *table;
@@ -81,7 +89,11 @@ int mysql_myisam_check_clone(const struct ocf *ocf, struct mysql_conn *conn)
         return OCF_FAIL(ocf, 1, "cannot list the tables of the copy: %s",
                         mysql_conn_error(conn));
     table = mysql_conn_text(conn, "name");
-    /* This standby never counts as sound, but its next copy is no repetition. */
+    /*
+     * This standby never counts as sound, so nothing else would reset its count
+     * of copies. The next copy, which the administrator asks for, would be
+     * reported as a repetition.
+     */
     if (*table != '\0')
         copy_attempts_forget(ocf);
     return mysql_paths_write(ocf, MYSQL_IN_DATA, EMPTIED,

@@ -30,11 +30,11 @@ static const struct override {
     unsigned flags;
 } overrides[] = {
     {"read_only", "1", BOTH},
-    /* It would discard acknowledged writes. */
+    /* relay_log_recovery would discard acknowledged writes after a crash. */
     {"relay_log_recovery", "0", BOTH},
     {"sync_binlog", "1", BOTH | SEMI | FIXED},
     {"innodb_flush_log_at_trx_commit", "1", BOTH | SEMI | FIXED},
-    /* The same for MyISAM. */
+    /* This makes the writes to MyISAM tables durable too. */
     {"flush", "1", BOTH | SEMI | FIXED},
     /* Otherwise port checks from a node would get its replication blocked. */
     {"max_connect_errors", "4294967295", BOTH | FIXED},
@@ -43,7 +43,11 @@ static const struct override {
     {"skip_slave_start", "1", MARIADB},
     {"slave_skip_errors", "OFF", MARIADB},
     {"log_slave_updates", "1", MARIADB},
-    /* A relay log ends with the primary's binary log anyway. A lower limit splits transactions (relay_log.h). */
+    /*
+     * A relay log ends with the primary's binary log anyway. A lower limit
+     * would split transactions between files, which can prevent their recovery
+     * (relay_log.h).
+     */
     {"max_relay_log_size", "1073741824", MARIADB},
     {"gtid_strict_mode", "1", MARIADB | FIXED},
     /* Otherwise the write of adoption.h would wait for a standby. */

@@ -120,7 +120,10 @@ bool mysql_paths_find_datadir(const struct ocf *ocf,
     if (!config->answered || config->error[0] != '\0')
         return mysql_paths_read(ocf, MYSQL_IN_RUN, "datadir", path,
                                 MYSQL_PATH_BYTES);
-    /* A disk that is read-only or fails is not a matter of rights. */
+    /*
+     * Only EACCES shows that the directory is somebody else's. Any other error
+     * may come from a disk that is read-only or fails.
+     */
     allowed =
         mysql_user_begin(ocf, &user) == 0 &&
         (faccessat(AT_FDCWD, path, W_OK, AT_EACCESS) == 0 || errno != EACCES);

@@ -172,9 +172,12 @@ bool mysql_position_merge(struct position *position,
     return mysql_position_parse("", both, position);
 }
 
-/* Whether the authors' names mean other writes in the two histories, from list[i] on. That shows in their last
- * numbers. The newest may differ within one history. So may one more for each server: a copy's state lacks the
- * end of the term in which it began. */
+/*
+ * Whether the two histories only happen to have the same authors, from list[i]
+ * on. That shows in different last numbers. Up to three authors may differ even
+ * within one history: the newest, and one more for each of the two servers,
+ * because a copy's state lacks the end of the term in which it began.
+ */
 static bool is_coincidence(const struct gtid *list, size_t count, size_t i)
 {
     const size_t domain_len = strcspn(list[i].part.author, "-") + 1;
@@ -226,7 +229,10 @@ bool mysql_position_share(const char *own, const char *theirs,
 
 /* --- reading a position --- */
 
-/* Within a domain, the numbers continue from one author to the next. */
+/*
+ * Only the newest write of each domain is compared, because within a domain the
+ * numbers continue from one author to the next.
+ */
 bool mysql_position_precedes(const struct position *position,
                              const struct position *later)
 {

@@ -62,7 +62,11 @@ static void end_silent(void *context)
     }
 }
 
-/* That hang has a remedy, so it should be found at once. */
+/*
+ * A silent connection of a replica can cause the hang that end_silent ends. So
+ * the pulse greets at once while there is one, and not only when a login is
+ * due.
+ */
 bool mysql_pulse_needs_greeting(const struct ocf *ocf)
 {
     char ports[PORTS_BYTES];
@@ -79,7 +83,10 @@ bool mysql_pulse_needs_greeting(const struct ocf *ocf)
     return silent;
 }
 
-/* A connection that ends before its login would be logged, and counted as an error. */
+/*
+ * The greeting is a full login. The server would log a connection that ends
+ * before that, and count it as an error.
+ */
 bool mysql_pulse_greet(const struct ocf *ocf, uint64_t until_ms)
 {
     struct replicas replicas = {

@@ -26,8 +26,12 @@ static const char READ_LOCK[] = "FLUSH TABLES WITH READ LOCK";
 
 /* --- killing the commits that wait --- */
 
-/* MySQL's KILL ends no wait. This is one statement, so that the agent's death cannot leave semi-sync
- * off. A commit that has missed the moment needs another round. */
+/*
+ * MySQL's KILL does not end a wait for an acknowledgement, so this turns
+ * semi-sync off and on again. It does both in one statement, so that the
+ * agent's death cannot leave it off. A commit that begins to wait only
+ * afterwards needs another round.
+ */
 static bool interrupt_waits(const struct database *database,
                             struct mysql_conn *conn)
 {
@@ -86,7 +90,11 @@ struct mysql_conn *mysql_read_only_bar(const struct database *database,
     return kill_writers(database, conn, MYSQL_CLIENTS_ALL, false);
 }
 
-/* A MySQL donor shows that only in its log, every 5 s. Without that table, any copy counts. */
+/*
+ * Whether a copy that this server sends waits for the waiting commits. A MySQL
+ * donor shows that only in its error log, every 5 s. If that log cannot be
+ * queried, any copy counts as blocked.
+ */
 static bool is_copy_blocked(struct mysql_conn *conn)
 {
     if (mysql_conn_is_mariadb(conn))
@@ -103,8 +111,12 @@ static bool is_copy_blocked(struct mysql_conn *conn)
                "for prepared transaction%%')") == 1;
 }
 
-/* A waiting commit keeps its connection after its client has given up. The commits are ended only for
- * a standby that is there, because they then become visible without one. */
+/*
+ * Whether waiting commits have used up the connections that a standby needs.
+ * Such a commit keeps its connection even after its client has given up. A
+ * standby must have reported the shortage, because ending the commits makes
+ * them visible without an acknowledgement.
+ */
 static bool is_standby_crowded_out(const struct database *database,
                                    struct mysql_conn *conn)
 {
@@ -117,8 +129,12 @@ static bool is_standby_crowded_out(const struct database *database,
            mysql_group_has_crowded_out(database);
 }
 
-/* A standby or its copy retries about once a second, and clients that reconnect sooner would fill the
- * server again. The caller's barrier stops their writes before they commit. */
+/*
+ * Keeps connections free until another standby has connected. A standby or its
+ * copy retries about once a second, and clients that reconnect sooner would
+ * fill the server again. So they are disconnected while the caller's barrier
+ * stops their writes, which is before they commit.
+ */
 static void keep_room(const struct database *database, struct mysql_conn *conn,
                       uint64_t standbys)
 {
@@ -167,7 +183,11 @@ static bool may_retry(const struct database *database,
            !budget_is_spent(database, BUDGET_WAIT);
 }
 
-/* MariaDB. The lock waits for the rollback of a statement. */
+/*
+ * MariaDB: disconnects the writers, and takes the read lock. That may need
+ * several attempts, because the lock waits for the rollback of a killed
+ * statement.
+ */
 static bool force_read_lock(const struct database *database,
                             struct mysql_conn *conn)
 {
@@ -198,13 +218,19 @@ static int await_commits(const struct database *database,
 
         if (rc != 0)
             return rc;
-        /* A long statement gets no patience: all other writes wait meanwhile. */
+        /*
+         * Only commits that wait for a standby get more time. A long statement
+         * gets none, because all other writes are blocked meanwhile.
+         */
         if (ocf_now_ms() < patience_ms &&
             mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) > 0)
             continue;
         if (statement == READ_LOCK) {
-            /* If no commit waits yet, add a probe: without a standby, it holds up all
-             * others. */
+            /*
+             * If no commit waits yet, the agent adds a probe. Without a
+             * standby, the probe holds up all later commits while their clients
+             * are disconnected (read_only.h).
+             */
             if (writable &&
                 mysql_clients_count(conn, MYSQL_CLIENTS_WAITING) == 0)
                 mysql_sync_probe(database, conn);

@@ -50,7 +50,10 @@ static size_t count_reached(struct search *search, const struct argv *files)
 {
     size_t low = 0, high = files->count;
 
-    /* The first file of a clone does not list what came before it. */
+    /*
+     * The first file of a clone does not list the GTIDs that came before it, so
+     * gtid_purged is checked first.
+     */
     if (!mysql_conn_is_mariadb(search->conn)) {
         search->failed |= !mysql_conn_exec(
             search->conn, "SELECT @@GLOBAL.gtid_purged AS purged");
@@ -111,7 +114,10 @@ static void measure(const struct mysql_session *session,
     argv_free(&files);
 }
 
-/* The server does not record why it has removed a file. */
+/*
+ * The text names every possible cause, because the server does not record why
+ * it has removed a file.
+ */
 static const char *name_limit(struct mysql_conn *conn)
 {
     return mysql_log_files_read_limits(conn).bytes > 0

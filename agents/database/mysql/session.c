@@ -70,7 +70,10 @@ static int finish_start(struct mysql_session *session)
     struct mysql_conn *conn = session->conn;
 
     mysql_overrides_trust(ocf, conn, false);
-    /* The password comes early: no data are changed on a server whose start cannot finish. */
+    /*
+     * The replication password is checked before the data are changed, because
+     * the start cannot finish without it.
+     */
     return mysql_paths_remove(ocf, MYSQL_IN_DATA, MYSQL_INSTALL_FRESH) != 0 ||
            mysql_account_password(ocf, conn) == NULL ||
            mysql_adoption_mark(database, conn) != 0 ||
@@ -176,7 +179,11 @@ int mysql_session_await(struct mysql_session *session)
     return mysql_session_await_until(session, session->database->progress_ms);
 }
 
-/* Another node may be promoted meanwhile, and the recovery would commit the tail before the next monitor. */
+/*
+ * Waits for crash recovery, and keeps checking whether another node has been
+ * promoted (mysql_start_reconsider). If that were left to the next monitor, the
+ * recovery could commit the tail (tail.h) before then.
+ */
 static int await_recovery(struct mysql_session *session)
 {
     const struct database *database = session->database;
@@ -213,7 +220,10 @@ int mysql_session_begin(void *context, bool replaced)
     int code = try_start(session, replaced);
     struct program_seen program;
 
-    /* At most once without the cut of the tail, and once with the last options that worked. */
+    /*
+     * A failed start is repeated at most twice: once without the cut of the
+     * tail, and once with the last options that worked.
+     */
     for (int i = 0; i < 2 && code != OCF_SUCCESS && session->conn == NULL &&
                     mysql_start_is_pending(session->ocf);
          i++) {

@@ -53,7 +53,11 @@ bool mysql_site_has_server_id(const struct database *database, uint64_t id)
     return false;
 }
 
-/* A connection may keep the id that it began with, and the header of the binary log has it too. */
+/*
+ * A connection may keep the id that it began with, and the header of the binary
+ * log has the old id too. So the clients are disconnected, and a new log
+ * begins.
+ */
 bool mysql_site_correct_id(const struct database *database,
                            struct mysql_conn *conn)
 {
@@ -74,8 +78,12 @@ void mysql_site_note_source(const struct ocf *ocf)
     run_dir_note(ocf, CONNECTING, "1");
 }
 
-/* After a failover at the other site, the server reconnects by itself, perhaps before the new primary
- * has caught up. And any source uses the same error number when it cannot read its log for a moment. */
+/*
+ * Whether a refusal may be temporary. After a failover at the other site, the
+ * server reconnects by itself, perhaps before the new primary has caught up.
+ * And any source uses the same error number when it cannot read its log for a
+ * moment.
+ */
 static bool may_pass(const struct driver_status *status)
 {
     return strcmp(status->source, SITE_NODE) == 0 ||
@@ -121,7 +129,11 @@ static size_t count_overdue(const struct ocf *ocf, struct mysql_conn *conn,
     return count;
 }
 
-/* On a connection of its own: the monitor's must stay open, to release the commits that hold up the listing. */
+/*
+ * The listing can hang behind commits that wait for a standby, and a time-out
+ * closes its connection. So it gets one of its own: the monitor needs its
+ * connection to release those commits.
+ */
 static bool list_logs(const struct ocf *ocf, struct argv *files)
 {
     struct mysql_conn *conn = mysql_login_peek(ocf, ocf_now_ms() + LIST_MS);
@@ -132,8 +144,11 @@ static bool list_logs(const struct ocf *ocf, struct argv *files)
     return listed;
 }
 
-/* At each rotation, the server deletes the logs beyond its limits, up to one that a replica is reading.
- * Behind a link that is too slow, the relay would keep ever more of them. */
+/*
+ * At each rotation, the server deletes the logs beyond its limits, up to one
+ * that a replica is reading. Behind a link that is too slow, the relay would
+ * keep ever more of them. So the agent disconnects it, and deletes those logs.
+ */
 static void enforce_limits(const struct ocf *ocf, struct mysql_conn *conn)
 {
     struct argv files = {0};

@@ -29,15 +29,22 @@ unsigned mysql_site_server_id(const struct database *database);
 /* Whether a node of this site has that id while it is read-only. */
 bool mysql_site_has_server_id(const struct database *database, uint64_t id);
 
-/* The site may not have been known when MySQL started. False: see mysql_conn_error. */
+/*
+ * Gives MySQL the server_id of its site, which may not have been known when it
+ * started. False: see mysql_conn_error.
+ */
 bool mysql_site_correct_id(const struct database *database,
                            struct mysql_conn *conn);
 
 /* When the server is told to replicate. */
 void mysql_site_note_source(const struct ocf *ocf);
 
-/* After mysql_status_replication, if the source has accepted or refused this server's position. A refusal
- * means a copy, so one that may pass counts only after the agent's own attempt. */
+/*
+ * After mysql_status_replication, if the source has accepted or refused this
+ * server's position. A refusal leads to a copy. So one that may be temporary
+ * counts only once the agent has started replication again, and was refused
+ * too.
+ */
 void mysql_site_weigh_refusal(const struct ocf *ocf, bool turned_away,
                               struct driver_status *status);
 

@@ -69,8 +69,12 @@ static int64_t find_bytes(const struct mysql_session *session)
     return bytes;
 }
 
-/* The server's own figure leaves out a slow link, and the age of the newest commit also counts the time
- * for which the primary was idle. */
+/*
+ * The time since the relay last had all of the other site's writes, or since
+ * its newest commit if that is later. The server's own figure leaves out a slow
+ * link, and the age of the newest commit alone would also count the time for
+ * which the primary was idle.
+ */
 static int64_t behind_ms(const struct ocf *ocf, int64_t commit_ms)
 {
     char note[RUN_DIR_NOTE_BYTES];
@@ -98,7 +102,10 @@ void mysql_site_lag_measure(void *context, const struct position *theirs,
     if (!mysql_dialect_state(conn) ||
         !mysql_dialect_position(conn, &own.position))
         return;
-    /* The time of a write on the relay says nothing of what has arrived. */
+    /*
+     * If somebody has written on the relay, the time of its newest commit says
+     * nothing about what has arrived from the other site.
+     */
     mysql_errant_detect(session->ocf, conn, &own);
     if (!own.stray && !own.foreign &&
         mysql_errant_note_replay(session->ocf, conn) != 0)
@@ -117,7 +124,10 @@ void mysql_site_lag_measure(void *context, const struct position *theirs,
         return;
     }
     lag->ms = behind_ms(session->ocf, lag->commit_ms);
-    /* A backlog from the previous primary has offsets in other files. */
+    /*
+     * The relay lacks writes, so 0 bytes is wrong. A backlog from the previous
+     * primary has offsets in other files, and cannot be measured.
+     */
     if (lag->bytes == 0)
         lag->bytes = -1;
 }

@@ -44,7 +44,10 @@ static bool is_same_name(const char *path, const char *other)
            first.st_ino == second.st_ino;
 }
 
-/* Connecting to any other kind of file is refused too. */
+/*
+ * The file's type is checked first. A connection to a regular file is refused
+ * too, and that file must not be replaced.
+ */
 static bool is_abandoned(const char *path)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};

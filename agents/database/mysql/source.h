@@ -27,11 +27,16 @@ bool mysql_source_is_stopped(const struct mysql_conn *conn, const char *thread);
 /* The name of a replication filter that is set, or NULL. */
 const char *mysql_source_filter(const struct mysql_conn *conn);
 
-/* STOP SLAVE, followed by `threads`; as mysql_conn_exec. A semi-synchronous MariaDB replica then
- * connects to its source once more, to end its thread there. A silent source costs
- * rpl_semi_sync_slave_kill_conn_timeout, a second at least. The statement also waits for the IO
- * thread, which may be reading from a lost source. So the kernel is told to abort first the attempt, and then
- * the connections. What is still unread there was not acknowledged. If it cannot, the server waits. */
+/*
+ * STOP SLAVE, followed by `threads`; as mysql_conn_exec. A semi-synchronous
+ * MariaDB replica then connects to its source once more, to end its thread
+ * there. A silent source costs rpl_semi_sync_slave_kill_conn_timeout, a second
+ * at least. The statement also waits for the IO thread, which may be reading
+ * from a lost source. So the agent has the kernel abort that new connection,
+ * and a little later the existing ones. That loses no acknowledged write,
+ * because the server has acknowledged nothing that it has not read. If the
+ * kernel cannot abort them, the statement just takes longer.
+ */
 bool mysql_source_stop(const struct ocf *ocf, struct mysql_conn *conn,
                        const char *threads);
 

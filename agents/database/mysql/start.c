@@ -45,12 +45,19 @@ static const char CUTS[] = "tail-cut", MAY_CUT[] = "tail-needed";
 /* In the run directory: the server has no networking. */
 static const char BLANK[] = "blank";
 
-/* In CUTS: if this start does not finish, the next one cuts too. It may just have been stopped. */
+/*
+ * The content of CUTS in a first attempt. If that start does not finish, the
+ * next one cuts too, because the first may only have been stopped.
+ */
 static const char FIRST_TRY[] = "first";
 
 /* --- checks --- */
 
-/* Only for data that are new to the cluster: an upgrade must not stop a server that ran. */
+/*
+ * Refuses settings that break replication, but only for data that are new to
+ * the cluster. An upgrade of the agent must not stop a server that has run with
+ * them.
+ */
 static int check_settings(const struct ocf *ocf, const char *datadir)
 {
     const struct argv *files =
@@ -68,7 +75,10 @@ static int check_settings(const struct ocf *ocf, const char *datadir)
     argv_free(&options);
     if (refusal == NULL)
         return OCF_SUCCESS;
-    /* Its replicas still lack those writes after the setting is removed. */
+    /*
+     * The data are marked, because their replicas still lack the filtered
+     * writes after the administrator has removed the setting.
+     */
     if (strncmp(refusal->name, "binlog_", 7) == 0 &&
         smallfile_exists(&data, "mysql") &&
         smallfile_write(&data, MYSQL_UNLOGGED, "") != 0)
@@ -141,8 +151,12 @@ int mysql_start_check(const struct ocf *ocf)
 
 /* --- before it starts --- */
 
-/* Root creates it for the server's user, who may be able to edit the configuration. So unless a
- * parameter names it, it must be one of the packages' directories in /run. */
+/*
+ * Creates the directory of that file for the server's user. That user may be
+ * able to edit the configuration, and must not make root hand over just any
+ * path. So unless a parameter names the file (`trusted`), only the packages'
+ * directories in /run are created.
+ */
 static void make_directory_of(const struct ocf *ocf, const char *file,
                               bool trusted)
 {
@@ -239,11 +253,15 @@ static int prepare_data(const struct ocf *ocf, bool mysql, bool replaced,
         code = mysql_install(ocf, mysql, server);
     if (code == OCF_SUCCESS && !mysql && mysql_myisam_check(ocf) != 0)
         code = OCF_ERR_GENERIC;
-    /* In any other case, they may be acknowledged writes whose binary log is missing. */
+    /*
+     * Prepared transactions are rolled back only on a replaced primary or a new
+     * copy. In any other case, they may be acknowledged writes whose binary log
+     * is missing.
+     */
     if (code == OCF_SUCCESS && !mysql && mysql_start_is_pending(ocf) &&
         (replaced || mysql_copy_is_new(ocf)))
         code = roll_back_prepared(ocf, server);
-    /* Each start gets a new UUID: see position.h. */
+    /* Without auto.cnf, each start gets a new UUID: see gtid_set.h. */
     if (code == OCF_SUCCESS && mysql &&
         mysql_paths_remove(ocf, MYSQL_IN_DATA, "auto.cnf") != 0)
         code = OCF_ERR_GENERIC;
@@ -309,8 +327,11 @@ static int host(const struct database *database, bool replaced, bool blank)
 
     if (code != OCF_SUCCESS)
         return code;
-    /* The server refuses to start if it finds that the cut is unsafe. That is not blamed on the
-     * options. */
+    /*
+     * The server refuses to start if it finds that the cut of its tail is
+     * unsafe. So a start that has failed with a cut is not blamed on the option
+     * files.
+     */
     const bool failed = mysql_start_is_pending(ocf),
                cut_failed = failed && mysql_paths_has(ocf, MYSQL_IN_RUN, CUTS);
     const char *attempt = cut_failed ? "" : FIRST_TRY;
@@ -407,7 +428,10 @@ bool mysql_start_is_demotion(const struct ocf *ocf)
     return program.state == PROGRAM_RUNS && program.promoted;
 }
 
-/* A server that is asked to shut down would first finish its recovery. */
+/*
+ * The server is killed, because after a request to shut down it would first
+ * finish its recovery, and commit the tail.
+ */
 int mysql_start_reconsider(const struct database *database)
 {
     const struct ocf *ocf = database->ocf;

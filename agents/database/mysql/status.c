@@ -127,7 +127,10 @@ static void diagnose(const struct database *database, struct mysql_conn *conn,
                      : "Waiting for a client's row lock");
 }
 
-/* MySQL's error says only that a worker has failed, and the worker's begins with a long position. */
+/*
+ * MySQL's own error says only that a worker has failed. So this takes the
+ * worker's error, without the long position at its beginning.
+ */
 bool mysql_status_query_source(struct mysql_conn *conn,
                                char error[MYSQL_STATUS_ERROR_BYTES])
 {
@@ -168,7 +171,10 @@ bool mysql_status_replication(const struct database *database,
                        !is_transient(sql_errno, sql_error));
     status->takes_turns =
         status->refused && io_errno != dialect->diverged_errno;
-    /* Starting again also gives the server the current password. */
+    /*
+     * A denied login counts as stopped, because the next `follow` also gives
+     * the server the current password.
+     */
     status->stopped =
         !status->refused &&
         (io_stopped || needs_new_log ||
@@ -178,7 +184,10 @@ bool mysql_status_replication(const struct database *database,
     add_lag(database->self, conn, &status->position, behind, lags);
     status->delay_s = (unsigned)mysql_conn_number(conn, "SQL_Delay");
     diagnose(database, conn, sql_error, strtoull(behind, NULL, 10), status);
-    /* If the IO thread is stopped too, MariaDB would delete the relay log. */
+    /*
+     * The SQL thread is not started if the IO thread is stopped too, because
+     * MariaDB would then delete the relay log.
+     */
     return sql_errno != 0 && !status->refused && !io_stopped && !needs_new_log;
 }
 
@@ -192,7 +201,10 @@ void mysql_status_acks(struct mysql_session *session,
         status->waits_ms = DRIVER_PATIENCE_MS;
         return;
     }
-    /* With WHERE, MariaDB also counts the grants, which a GRANT locks while it waits for a standby. */
+    /*
+     * This uses LIKE. With WHERE, MariaDB would also count the grants, which a
+     * GRANT keeps locked while it waits for a standby.
+     */
     if (!mysql_conn_exec(conn, "SHOW STATUS LIKE 'Rpl_semi_sync_%s_clients'",
                          session->dialect->primary))
         return;

@@ -38,8 +38,11 @@ static uint64_t count_unacknowledged(struct mysql_conn *conn,
         mysql_conn_quote(conn, statement));
 }
 
-/* A write that waits for a lock, during a backup for example, is inconclusive. But that lock may be
- * held by an earlier one that waits for a standby. */
+/*
+ * If the write only waits for a lock, during a backup for example, that says
+ * nothing about the standbys. The exception is an earlier write of this kind
+ * that still waits for a standby, and may hold that lock.
+ */
 bool mysql_sync_write(const struct database *database, struct mysql_conn *conn,
                       const char *settings, const char *statement)
 {

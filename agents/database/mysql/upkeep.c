@@ -31,8 +31,11 @@
 #include "agents/database/support/disk.h"
 #include "agents/database/support/route.h"
 
-/* An action that was killed may have left it unlocked: neither read-only nor open to clients.
- * If a write keeps it from being locked, it counts as writable. */
+/*
+ * Runs the query `state`, and locks a server that is neither read-only nor open
+ * to clients. An action that was killed may have left it so. If a running write
+ * keeps it from being locked, it counts as writable.
+ */
 static bool read_state(struct mysql_conn *conn)
 {
     if (!mysql_dialect_state(conn))
@@ -43,7 +46,10 @@ static bool read_state(struct mysql_conn *conn)
     return mysql_dialect_state(conn);
 }
 
-/* A connected standby may have stopped acknowledging. */
+/*
+ * A standby may be connected, but have stopped acknowledging. So if commits
+ * have waited for long, a probe finds out whether one still does.
+ */
 static void probe_acks(struct mysql_session *session,
                        struct driver_status *status)
 {
@@ -51,7 +57,10 @@ static void probe_acks(struct mysql_session *session,
 
     if (status->waits_ms < DRIVER_PATIENCE_MS || status->ackers == 0)
         return;
-    /* The probe is DDL, after which the server could not cut off the waiting commits. */
+    /*
+     * The probe is DDL. If it were logged behind the waiting commits, crash
+     * recovery could no longer cut them off (tail.h).
+     */
     if (mysql_tail_must_wait(session->database, conn) != 0)
         return;
     if (mysql_sync_probe(session->database, conn)) {
@@ -63,8 +72,11 @@ static void probe_acks(struct mysql_session *session,
         status->ackers = status->acks - 1;
 }
 
-/* Whether the privileges stay locked until the commits that wait for a standby are released. This action
- * has to decide about those, because it could not finish. */
+/*
+ * Whether the privileges stay locked until the commits that wait for a standby
+ * are released. The action would hang at its next query of a table. So it waits
+ * out the rest of the commits' patience here, and then decides about them.
+ */
 static bool are_grants_held(struct mysql_session *session,
                             struct driver_status *status)
 {
@@ -104,7 +116,10 @@ static int tend_primary(struct mysql_session *session,
     if (mysql_conn_is_mariadb(conn) && status->acks > 0)
         mysql_pulse_note_replicas(ocf, conn);
     if (!held && mysql_errant_is_promoted(ocf, conn)) {
-        /* An earlier version may have promoted it. */
+        /*
+         * A promotion writes this note, but an earlier version of the agent may
+         * have promoted the server.
+         */
         mysql_tail_note(ocf, conn);
         mysql_errant_primary_tend(session, status);
         mysql_events_update(session->database, conn);
@@ -145,7 +160,10 @@ static void tend_replication(struct mysql_session *session,
     route_check_source(database, host, status);
     if (retries)
         mysql_conn_exec(conn, "START %s SQL_THREAD", standby);
-    /* A change of nosync takes effect with a new connection. */
+    /*
+     * A change of nosync takes effect only with a new connection. `stopped`
+     * leads to another `follow`, which makes one.
+     */
     if (status->trouble[0] == '\0' || strcmp(status->source, SITE_NODE) == 0)
         status->stopped =
             status->stopped ||
@@ -175,7 +193,11 @@ static int tend_standby(struct mysql_session *session,
     if (!mysql_events_pause(ocf, conn) ||
         !mysql_status_query_source(conn, sql_error))
         return mysql_session_fail(session, "cannot query the server");
-    /* The IO thread also runs briefly before a refusal, but is told no file then. */
+    /*
+     * A copy counts as used once a source has accepted its position. The IO
+     * thread also runs briefly before a refusal, but has no file name of the
+     * source then.
+     */
     if (mysql_source_runs(conn, "IO") &&
         *mysql_conn_text(conn, "Master_Log_File") != '\0')
         mysql_backup_note_use(ocf);
@@ -184,7 +206,11 @@ static int tend_standby(struct mysql_session *session,
     if (*mysql_source_host(conn) != '\0')
         tend_replication(session, sql_error, status);
     mysql_errant_add_filtered(ocf, status);
-    /* It has come after the position was read. */
+    /*
+     * An errant statement has stopped replication after the position was read.
+     * It may be harmless, so the next call examines it before the refusal can
+     * cause a copy.
+     */
     if (status->refused && !status->stray && !status->foreign &&
         mysql_harmless_may_exist(session))
         return database_trouble(session->database,
@@ -211,7 +237,11 @@ int mysql_upkeep(struct mysql_session *session, struct driver_status *status)
     status->writable = mysql_conn_number(conn, "is_read_only") == 0;
     status->acks = (unsigned)mysql_conn_number(conn, "acks");
     session->writable = status->writable;
-    /* All nodes get such a position, and none could be promoted. Standbys must go on acknowledging. */
+    /*
+     * Too many GTID domains are no failure of this node. All nodes get the same
+     * position, so none could be promoted in its place, and standbys must go on
+     * acknowledging.
+     */
     if (!mysql_dialect_position(conn, &status->position))
         return database_trouble(session->database, "%s",
                                 session->dialect->position_error);
