@@ -30,7 +30,10 @@ enum {
 
 /* --- the copies --- */
 
-/* A broken redis.conf may not tell where the data directory is. */
+/*
+ * Finds a copy through the file in the state directory, because a broken
+ * redis.conf may not tell where the data directory is.
+ */
 static bool find_copy(const struct ocf *ocf, const char *name,
                       char path[REDIS_PATH_BYTES])
 {
@@ -153,7 +156,10 @@ static bool can_log(const struct redis_config *config)
 
     redis_config_path(config, config->values[REDIS_SET_LOGFILE], path,
                       sizeof path);
-    /* /dev/stdout would be the agent's. */
+    /*
+     * These paths cannot be tested: /dev/stdout would be the agent's own
+     * output, and not the server's.
+     */
     if (*path == '\0' || strncmp(path, "/dev/", 5) == 0 ||
         strncmp(path, "/proc/", 6) == 0)
         return true;
@@ -166,7 +172,10 @@ static bool can_log(const struct redis_config *config)
     return can;
 }
 
-/* What prevents a start, although a trial does not show it. */
+/*
+ * Finds what prevents a start although the trial has passed, such as a logfile
+ * that the server cannot write.
+ */
 static bool is_refused(const struct ocf *ocf, struct redis_trial *trial)
 {
     const struct redis_config *config = &trial->config;
@@ -202,7 +211,10 @@ static void note_text(const struct ocf *ocf, const char *name, const char *text)
         run_dir_remove(ocf, name);
 }
 
-/* An end for an unknown reason is the files' fault if their copy passes. */
+/*
+ * If the server ends for an unknown reason, the cause may be outside the files.
+ * They are rejected only if their last accepted copy passes the same trial.
+ */
 static enum redis_verdict run_trial(const struct ocf *ocf,
                                     struct redis_trial *trial,
                                     uint64_t until_ms)
@@ -224,7 +236,11 @@ static enum redis_verdict run_trial(const struct ocf *ocf,
     return verdict;
 }
 
-/* Another verdict than REDIS_ACCEPTED lasts for `lasts_ms`: its cause may be outside the files. */
+/*
+ * Runs a trial only if the files have changed. A verdict other than
+ * REDIS_ACCEPTED also expires after `lasts_ms`, because its cause may be
+ * outside the files.
+ */
 static enum redis_verdict try_once(const struct ocf *ocf,
                                    struct redis_trial *trial, uint64_t lasts_ms,
                                    uint64_t wait_ms)
@@ -246,7 +262,10 @@ static enum redis_verdict try_once(const struct ocf *ocf,
     return verdict;
 }
 
-/* Only the server finds a misspelt directive, which to the agent is a missing one. */
+/*
+ * The server's verdict comes first. Only the server notices a misspelt
+ * directive, which the agent's own checks would report as a missing one.
+ */
 static enum redis_verdict judge(const struct ocf *ocf,
                                 struct redis_trial *trial, uint64_t lasts_ms,
                                 uint64_t wait_ms)
@@ -333,7 +352,11 @@ void redis_accepted_choose(const struct ocf *ocf, struct redis_sources *sources)
                 "%s; starting with the last accepted configuration",
                 trial.fault);
     }
-    /* The copy must be current before anything reads it in place of a valid redis.conf. */
+    /*
+     * Only the ACL file has an error, so the server starts with redis.conf
+     * itself. But while there is any fault, the agent reads the copy in its
+     * place, so that copy must be current.
+     */
     trial.acl = sources->acl;
     if (*sources->acl != '\0' && strcmp(sources->conf, own) == 0)
         keep(ocf, &trial);

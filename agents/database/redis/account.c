@@ -21,7 +21,10 @@ static bool random_password(char password[REDIS_PASSWORD_BYTES])
     return true;
 }
 
-/* A hash of the secret, because the other databases accept the secret itself. */
+/*
+ * The password is a hash of the cluster's secret. The other databases accept
+ * the secret itself, so whoever learns this password must not get that too.
+ */
 static bool cluster_password(char password[REDIS_PASSWORD_BYTES])
 {
     struct crypt_data *data = mem_calloc(1, sizeof *data);
@@ -38,7 +41,10 @@ static bool cluster_password(char password[REDIS_PASSWORD_BYTES])
     return password[0] != '\0';
 }
 
-/* Derives it once for each key. */
+/*
+ * Derives the password only once for each of Corosync's keys, and keeps it in
+ * the run directory.
+ */
 static bool recall_password(const struct smallfile_dir *run_dir,
                             char password[REDIS_PASSWORD_BYTES])
 {

@@ -59,7 +59,10 @@ static unsigned port(void *context)
     struct redis_session *redis = context;
     char why[REDIS_WHY_BYTES];
 
-    /* A promotion asks before it connects to the server. */
+    /*
+     * A promotion asks for the port before it connects to the server, so the
+     * configuration may not be read yet.
+     */
     if (*redis->config.values[REDIS_SET_PORT] == '\0')
         redis_session_read_accepted(redis, why);
     return redis_paths_port(redis->ocf, &redis->config,

@@ -20,7 +20,10 @@ static bool has_flag(const char *line, const char *flags)
     return strcspn(own, flags) < strcspn(own, " ");
 }
 
-/* The flags: a replica, a subscriber, a monitor; blocked; in MULTI. `idle` counts whole seconds. */
+/*
+ * The flags are S for a replica, P for a subscriber, O for a monitor, b for a
+ * blocked client, and x for one in MULTI. `idle` counts whole seconds.
+ */
 static enum session_state state_of_client(const char *line)
 {
     const bool waits = strncmp(field(line, " cmd="), "wait", 4) == 0;

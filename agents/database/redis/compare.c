@@ -45,7 +45,11 @@ static bool is_same_version(const struct redis_session *redis)
     return strcmp(redis->info.version, redis->source_info.version) == 0;
 }
 
-/* Versions list equal rights to commands differently. "n" is nopass, "a" and "d" are Valkey's databases. */
+/*
+ * Different versions list the same rights to commands differently, so those are
+ * compared only between equal versions. Rules that begin with "n" are nopass,
+ * and those with "a" and "d" are Valkey's databases.
+ */
 static const char *find_difference(const struct redis_session *redis,
                                    const char *own, const char *theirs)
 {
@@ -75,7 +79,10 @@ static const char *find_rules(const struct redisReply *users, const char *line,
     return NULL;
 }
 
-/* A command may be disabled, which no later attempt changes. */
+/*
+ * Whether the server has refused the command itself. It may be disabled, so
+ * that no later attempt would give a result.
+ */
 static bool is_final_error(const struct redis_conn *conn)
 {
     return conn->ctl != NULL &&
@@ -113,7 +120,10 @@ static bool check_accounts(struct redis_session *redis,
 
 /* --- the program --- */
 
-/* Newer servers list some of their own parts as modules. */
+/*
+ * Newer servers list some of their own parts as modules. These are skipped, so
+ * that an older standby gets no defect for them.
+ */
 static bool check_modules(struct redis_session *redis,
                           struct inspection *inspection)
 {
@@ -168,8 +178,11 @@ static uint64_t count_scripts(const char *info)
     return redis_info_number(info, "number_of_cached_scripts");
 }
 
-/* Most libraries send a script when they get NOSCRIPT. So only clients that have never got that
- * error are in doubt. */
+/*
+ * Redis does not replicate cached scripts. Most libraries send the script when
+ * they get NOSCRIPT, so this is a defect only if the clients have never got
+ * that error, and may not handle it.
+ */
 static bool check_scripts(struct redis_session *redis,
                           struct inspection *inspection)
 {

@@ -99,7 +99,10 @@ const struct redisReply *redis_conn_ask(struct redis_conn *conn,
         if (reply != NULL ||
             strncmp(conn->error, unknown, strlen(unknown)) != 0)
             return reply;
-        /* The server's own message quotes the secret name, and passwords among the arguments. */
+        /*
+         * The server's own message is replaced, because it quotes the command's
+         * secret name, and any password among the arguments.
+         */
         snprintf(conn->error, sizeof conn->error,
                  "the server has no command %s: check rename-command", argv[0]);
     }

@@ -59,7 +59,10 @@ static int prepare_donor(struct copy *copy)
     copy->donor_isolated =
         other->master ? strcmp(min_replicas, REDIS_DONOR_MIN_REPLICAS) == 0
                       : !other->link_up;
-    /* It is about to be promoted or to follow; making it a donor would undo that. */
+    /*
+     * That node is about to be promoted or to follow, and making it a donor
+     * would undo that.
+     */
     if (copy->donor_isolated && !copy->reported)
         return donor_failed(copy, "it is not replicating yet");
     if (other->master || other->link_up)
@@ -99,7 +102,10 @@ static int catch_up(struct copy *copy)
         if (!barred && (connected || late) && !copy->donor_isolated)
             barred = REDIS_COMMAND(redis->conn, "CONFIG", "SET", "masterauth",
                                    "connects once");
-        /* A donor may hold a connection on which it has not sent anything yet. */
+        /*
+         * The donor's replicas count too: it may hold this server's connection,
+         * and not have sent anything on it yet.
+         */
         if (late)
             return connected || info->loading || other->connected_replicas > 0
                        ? EINPROGRESS
@@ -132,7 +138,10 @@ static int change_replid(struct redis_session *redis)
                                   "cannot prepare the server for a copy");
     memcpy(history->empty_id, redis->info.replid.id, sizeof history->empty_id);
     history->copied = false;
-    /* It may have evicted keys while it had role:master. */
+    /*
+     * The server may have evicted keys while it had role:master. That must not
+     * count as a gap (history.h).
+     */
     redis_position_reset_counters(history, &redis->info);
     return redis_observe_save(redis, REDIS_COPYING);
 }
@@ -142,7 +151,11 @@ static int transfer(struct copy *copy, const struct position *position)
     struct redis_session *redis = copy->redis;
     int rc = prepare_donor(copy);
 
-    /* Without REPLCONF, it would continue an earlier copy and not learn of the new replication ID. */
+    /*
+     * Without REPLCONF, the server would continue an earlier copy, and not
+     * learn the donor's new replication ID. A new ID of its own forces a full
+     * copy.
+     */
     if (rc == 0 && copy->unacknowledged && redis->history.copied &&
         !redis->info.syncing &&
         strcmp(redis->info.replid.id, copy->other.replid.id) != 0)
@@ -155,7 +168,10 @@ static int transfer(struct copy *copy, const struct position *position)
                                 !copy->unacknowledged) != 0)
         return 1;
     rc = catch_up(copy);
-    /* Also get what it has sent meanwhile, such as a PING. */
+    /*
+     * The donor is isolated again, which makes its offset final. The local
+     * server then gets what it has sent meanwhile, such as a PING.
+     */
     if (rc == 0 && copy->donor_isolated)
         rc = redis_replication_stop(copy->remote)
                  ? catch_up(copy)
@@ -163,7 +179,11 @@ static int transfer(struct copy *copy, const struct position *position)
     return rc;
 }
 
-/* Without a password, a server that cannot save refuses the PING with which a replica begins. */
+/*
+ * A replica begins with a PING, which a donor without a password refuses while
+ * it cannot save. So stop-writes-on-bgsave-error is turned off there during the
+ * copy.
+ */
 static int transfer_unsaved(struct copy *copy, const struct position *position)
 {
     const bool lifted = copy->reported && copy->other.save_failed &&
@@ -275,9 +295,13 @@ static int report_gap(const struct redis_session *redis)
 /* The order in which donors are tried. */
 enum rank { RANK_CURRENT, RANK_USUAL, RANK_UNACKNOWLEDGED, RANK_NEVER };
 
-/* WAIT counts every replica of the primary, including one that no promotion will consult.
- * So while the primary relies on members, one of them is the donor instead: WAIT does not
- * count the replicas of a standby. With sync_strict there may be no member, so the primary comes last. */
+/*
+ * WAIT counts every replica of the primary, including one that no promotion
+ * will consult. So while the primary's writes rely on members, one of them is
+ * the donor instead: WAIT does not count the replicas of a standby. With
+ * sync_strict there may be no member. The primary is then the last resort, with
+ * an account that cannot acknowledge (account.h).
+ */
 static enum rank rank_of(const struct database *database,
                          const struct record *record, const char *node,
                          const struct record_node *other)
@@ -297,7 +321,10 @@ static enum rank rank_of(const struct database *database,
                : RANK_NEVER;
 }
 
-/* The copy continues after the action, for which a promotion may be waiting. */
+/*
+ * Each donor gets only a short time, because a promotion may be waiting for
+ * this action. The copy itself continues after the action.
+ */
 static int try_donors(struct redis_session *redis, const struct record *record,
                       const char *node, const char *source, enum rank wanted)
 {
@@ -353,7 +380,10 @@ int redis_copy_rebuild(void *context, const char *node,
         rc = 1;
         for (enum rank rank = 0; rc == 1 && rank < RANK_NEVER; rank++)
             rc = try_donors(redis, record, node, source, rank);
-        /* Either a donor is available soon, or the next decision picks another node. */
+        /*
+         * A failure is reported as EINPROGRESS: either a donor becomes
+         * available soon, or the next decision picks another node.
+         */
         rc = rc == 0 ? 0 : EINPROGRESS;
     }
     free(record);

@@ -10,7 +10,10 @@
 #include "agents/database/redis/session.h"
 #include "agents/database/support/budget.h"
 
-/* They belong to a node or a role, or are the agent's to set. */
+/*
+ * These settings are not compared between nodes. They belong to one node or
+ * role, or are set by the agent.
+ */
 static const char *const own_settings[] = {"replicaof",
                                            "slaveof",
                                            "masterauth",
@@ -30,7 +33,10 @@ static const char *const own_settings[] = {"replicaof",
                                            "availability-zone",
                                            NULL};
 
-/* Besides numbers and flags. */
+/*
+ * The settings that hold no secret, besides those whose value is a number or a
+ * flag.
+ */
 static const char *const plain_settings[] = {"*-policy",
                                              "append*",
                                              "dbfilename",
@@ -69,7 +75,10 @@ static void add_configured(void *settings, const char *name, const char *rest)
         *at = (char)tolower((unsigned char)*at);
     while (redis_config_next_argument(&rest, word, sizeof word))
         buf_printf(&value, "%s%s", value.len > 0 ? " " : "", word);
-    /* CONFIG REWRITE adds those. */
+    /*
+     * CONFIG REWRITE adds the agent's own settings to the file, and they must
+     * not count as configured.
+     */
     if (!settings_match(own_settings, lower))
         settings_add_configured(settings, lower, buf_text(&value));
     explicit_bzero(word, sizeof word);

@@ -40,7 +40,10 @@ static uint64_t renew_password(struct redis_session *redis, const char *node)
         redis->source_refusal[0] = '\0';
     if (remote != NULL &&
         strcmp(other->replid.id, redis->info.replid.id) == 0) {
-        /* A server that gets a copy must not reconnect (copy.c). */
+        /*
+         * A server that gets a copy must not be able to reconnect (copy.c), so
+         * it gets no new password.
+         */
         if (redis->history.state != REDIS_COPYING &&
             redis_account_set_standby(remote, redis->database->self, true,
                                       &login))
@@ -53,8 +56,12 @@ static uint64_t renew_password(struct redis_session *redis, const char *node)
     return behind;
 }
 
-/* A primary that was made a replica fails (status.c), unless its data are intact and no standby
- * is known to have them. It is then isolated, and promoted again. */
+/*
+ * If somebody makes the primary a replica, its monitor normally fails
+ * (status.c). But if its data are intact and no standby is known to have them,
+ * they may be the only copy. The server is then isolated instead, so that it
+ * can be promoted again.
+ */
 static int rescue_only_copy(struct redis_session *redis)
 {
     const struct redis_info *info = &redis->info;
@@ -103,8 +110,12 @@ static bool disconnect_clients(struct redis_conn *conn)
            REDIS_COMMAND(conn, "CLIENT", "KILL", "TYPE", "pubsub");
 }
 
-/* Clients see only that their connections close. The pause keeps a write from being told READONLY, and the first
- * disconnection a blocked client from being told UNBLOCKED. The second ends those that have come since. */
+/*
+ * Ends the primary's writes so that clients only see their connections close.
+ * The pause keeps a write from getting the error READONLY. The first
+ * disconnection keeps a blocked client from getting UNBLOCKED. The second ends
+ * the connections that were opened in between.
+ */
 static int close_primary(struct redis_session *redis)
 {
     struct redis_conn *conn = redis->conn;
@@ -128,12 +139,20 @@ static int demote(void *context)
 {
     struct redis_session *redis = context;
 
-    /* A stop has other means, and must not cut off a standby. */
+    /*
+     * A demotion may reset connections to get through to the server
+     * (session.h). A stop does not: it has other means to end the server, and
+     * must not cut off a standby.
+     */
     redis->insists = redis->database->purpose != DATABASE_TO_STOP;
     int rc = redis_observe_server(redis);
 
     redis->insists = false;
-    /* The donor is isolated too. A copy that each demote interrupted would never finish. */
+    /*
+     * A copy in progress is left alone, or each demotion would interrupt it,
+     * and it would never finish. That is safe because its donor is isolated
+     * too.
+     */
     if (rc != 0 || redis_observe_is_mid_copy(redis))
         return rc;
     if (redis_observe_is_primary(redis))
@@ -161,7 +180,10 @@ static bool has_followed(const struct redis_history *history,
            position_find(base, history->position.parts[0].author) == NULL;
 }
 
-/* The newest ID in `own` may be that of a donor, which wrote nothing under it. */
+/*
+ * Whether the other server's history includes `own`. Each of its IDs is tried,
+ * because the newest may be that of a donor, which wrote nothing under it.
+ */
 static bool continues_history(const struct redis_info *other,
                               const struct position *own)
 {
@@ -233,7 +255,10 @@ static int follow(void *context, const char *node)
     return rc;
 }
 
-/* Until the new AOF is complete, no write would survive a restart. */
+/*
+ * After a full copy, the server writes a new AOF. A promotion waits for that,
+ * because until then no write would survive a restart.
+ */
 static int await_aof(struct redis_session *redis)
 {
     int rc;
@@ -269,7 +294,10 @@ static int create_backlog(struct redis_session *redis)
         conn->limits.timeout_ms = BACKLOG_TIMEOUT_MS;
         REDIS_COMMAND(conn, "PSYNC", "?", "-1");
     }
-    /* After this round trip, the server reads the PSYNC before any further command. */
+    /*
+     * Once this INFO is answered, the server will read the PSYNC before any
+     * further command. So the backlog exists when the promotion goes on.
+     */
     answered = redis_conn_info(redis->conn, &redis->info);
     redis_conn_close(conn);
     return answered ? 0 : redis_session_fail(redis, "cannot create a backlog");

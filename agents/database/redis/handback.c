@@ -40,7 +40,10 @@ static int locate(void *context, struct handback *handback)
     if (history.state == REDIS_PRIMARY || history.state == REDIS_STANDBY)
         handback->last_role =
             history.state == REDIS_PRIMARY ? "primary" : "standby";
-    /* Debian's units may write nowhere else. */
+    /*
+     * The distribution's service is not used for other paths. Debian's units
+     * may write only to the usual data directory.
+     */
     if (!matches("/var/lib/@(redis|valkey)?(/*)", handback->data.path) ||
         !matches("/usr/bin/*", redis_paths_binary(redis->ocf)))
         handback->unit.names[0] = '\0';
@@ -55,7 +58,10 @@ static void take_aclfile(void *path, const char *name, const char *rest)
         redis_config_next_argument(&rest, path, REDIS_SETTING_BYTES);
 }
 
-/* Without texts, it only checks. */
+/*
+ * Appends the settings and the account to their files. If both are NULL, it
+ * only checks that it could.
+ */
 static int append(const struct redis_session *redis, struct buf *settings,
                   const char *user)
 {
@@ -145,7 +151,10 @@ static int save(struct redis_session *redis)
     struct redis_aof_mark mark;
     int rc = redis_old_data_save(redis);
 
-    /* Writes have ended, so a save that has failed is not tried again. */
+    /*
+     * The primary refuses writes by now, so a failed save is final. Trying
+     * again would keep the clients waiting.
+     */
     if (rc == EBUSY)
         return OCF_FAIL(redis->ocf, 1, "%s", redis->database->trouble);
     if (rc != 0)
@@ -156,7 +165,10 @@ static int save(struct redis_session *redis)
     return 0;
 }
 
-/* The service's server must load the files that this one writes. */
+/*
+ * The server that the service starts must load the files that this one writes.
+ * So redis.conf must name the same files as the running server.
+ */
 static int compare_files(struct redis_session *redis)
 {
     static const char *const names[] = {
@@ -179,7 +191,10 @@ static int compare_files(struct redis_session *redis)
     return 0;
 }
 
-/* A shutdown would not tell whether it has saved, so writes end before it. */
+/*
+ * The agent ends the writes and saves the data before the shutdown, because a
+ * shutdown would not tell it whether the save has succeeded.
+ */
 static int prepare(void *context, struct handback *handback)
 {
     struct redis_session *redis = context;

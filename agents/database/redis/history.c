@@ -113,7 +113,10 @@ static void parse_line(struct redis_history *history, const char *name,
         history->aof = aof;
 }
 
-/* Earlier agents wrote the history and its spare as root. */
+/*
+ * Earlier agents wrote the history and its spare as root. Such a file is given
+ * to the server's user, who could not read it otherwise.
+ */
 static void hand_over(const struct smallfile_dir *data, const char *name)
 {
     int fd = as_user_open_roots(data->uid, data->path, name);
@@ -179,7 +182,10 @@ int redis_history_write(const struct redis_history *history,
     smallfile_read(dir, name, old, sizeof old);
     if (strcmp(old, text) == 0)
         return 0;
-    /* Always the whole buffer, so that the file never grows. */
+    /*
+     * The whole buffer is written each time. So the file never grows, and its
+     * spare has room for it on a full disk.
+     */
     rc = as_user_begin(&user, dir->uid, dir->gid);
     if (rc == 0)
         rc = durable_write(dir->path, name, text, sizeof text, flags);

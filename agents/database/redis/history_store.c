@@ -23,7 +23,10 @@ void redis_history_store_load(const struct redis_session *redis,
         *history = copy;
 }
 
-/* A removal flushes the directory, even if there is no such file. */
+/*
+ * Looks for the file first, because a removal would flush the directory even if
+ * there is none.
+ */
 static int remove_any(const struct smallfile_dir *dir, const char *name)
 {
     return smallfile_exists(dir, name) ? smallfile_remove(dir, name) : 0;
@@ -47,8 +50,12 @@ int redis_history_store_save(struct redis_session *redis,
         redis_history_write(history, &redis->run_dir, COPY, 0);
         rc = remove_any(&redis->run_dir, ONLY_COPY);
     } else if (state == before || state == REDIS_ISOLATED) {
-        /* A reboot leaves the older file, with which the data may count as foreign (restart.c).
-         * But a refusal would keep a successor from fetching what is only in this server's memory. */
+        /*
+         * No disk takes the history, so it is kept only in the run directory.
+         * After a reboot, the older file may make the data count as foreign
+         * (restart.c). But if this failed instead, a successor could not fetch
+         * writes that exist only in this server's memory.
+         */
         rc = redis_history_write(history, &redis->run_dir, ONLY_COPY, 0);
     }
     if (rc == 0)

@@ -80,7 +80,10 @@ static void count_keys(const char *text, struct redis_info *info)
     }
 }
 
-/* A server that evicts is above its limit only for moments. */
+/*
+ * A server that evicts keys is above its limit only for moments. So it counts
+ * as out of memory only if that lasts.
+ */
 static void parse_memory(const char *text, struct redis_info *info)
 {
     const uint64_t used = number(text, "used_memory"),

@@ -67,7 +67,10 @@ static bool check_memory(struct redis_session *redis,
 
 /* --- the next start --- */
 
-/* No configuration works while the data directory fails, which check_save reports. */
+/*
+ * While the data directory fails, every configuration would be rejected. So the
+ * files are not judged then; check_save reports the real cause.
+ */
 static bool check_files(struct redis_session *redis,
                         struct inspection *inspection)
 {
@@ -106,7 +109,11 @@ static bool check_restart(struct redis_session *redis,
         strtoul(config->values[REDIS_SET_DATABASES], NULL, 10);
     const struct redis_info *info = &redis->info;
 
-    /* A full copy suspends the AOF. Without an old AOF, a start loads the dump (start.h). */
+    /*
+     * A full copy suspends the AOF, so a difference does not count then. Nor
+     * does it if there is no old AOF, because a start then loads the dump
+     * (start.h).
+     */
     if (!info->syncing && aof != info->aof_enabled &&
         redis_persistence_has_aof(config))
         inspection_fail(inspection, PRECONDITION_REDIS_RESTART,
@@ -310,7 +317,10 @@ static bool is_sentinel(const struct redis_session *redis, const char *line,
     return fnmatch("* name=sentinel-*-pubsub *", line, 0) == 0;
 }
 
-/* Only the primary reports it, so that the standbys stay ready. Listing all subscribers is costly. */
+/*
+ * Only the primary reports a Sentinel, so that the standbys stay ready. Listing
+ * all subscribers is costly, so it first counts those of Sentinel's channel.
+ */
 static bool check_sentinel(struct redis_session *redis,
                            struct inspection *inspection)
 {
@@ -325,7 +335,11 @@ static bool check_sentinel(struct redis_session *redis,
                           "pubsub", is_sentinel, "Sentinel");
 }
 
-/* A backup does not acknowledge. A standby may lack its account, or connect from another address. */
+/*
+ * Whether a replica acknowledges, and is not one of the cluster's standbys. A
+ * backup does not acknowledge. A standby may lack its account, or connect from
+ * another address, so a replica counts as an outsider only if both are unknown.
+ */
 static bool is_outsider(const struct redis_session *redis, const char *line,
                         const char *host)
 {

@@ -11,7 +11,10 @@
 #include "agents/database/redis/paths.h"
 #include "agents/database/redis/restart.h"
 
-/* redis.conf may have changed since the server started. */
+/*
+ * The names come from the server, because redis.conf may have changed since its
+ * start.
+ */
 static bool get_file_names(struct redis_session *redis)
 {
     static const struct {
@@ -57,7 +60,10 @@ static int handle_restart(struct redis_session *redis)
     return redis_observe_save(redis, REDIS_ISOLATED);
 }
 
-/* It was started from its RDB file, although appendonly is configured (start.h). */
+/*
+ * Whether the AOF has to be enabled now. The server was started from its RDB
+ * file, although appendonly is configured (start.h).
+ */
 static bool needs_aof(const struct redis_session *redis)
 {
     return !redis->info.aof_enabled && redis_observe_is_isolated(redis) &&
@@ -132,7 +138,10 @@ static int update(struct redis_session *redis)
 
     if (!ignore_maxmemory(redis, &evicts))
         return redis_session_fail(redis, "cannot set replica-ignore-maxmemory");
-    /* Another node's agent may have isolated this donor between INFO and CONFIG GET. */
+    /*
+     * Another node's agent may have isolated this donor between INFO and CONFIG
+     * GET. It would then look promoted by hand, so INFO is read again.
+     */
     if (was_promoted_by_hand(redis) &&
         !redis_conn_info(redis->conn, &redis->info))
         return redis_session_fail(redis, "cannot query the server");
@@ -151,7 +160,10 @@ static int update(struct redis_session *redis)
     if (info->writable && !REDIS_COMMAND(redis->conn, "CONFIG", "SET",
                                          "replica-read-only", "yes"))
         return redis_session_fail(redis, "cannot make the server read-only");
-    /* An earlier agent has started it without this option (start.c). */
+    /*
+     * An earlier agent has started the server without this option. As a
+     * replica, it would crash after the failed write (start.c).
+     */
     if (info->save_failed || info->aof_write_failed)
         REDIS_COMMAND(redis->conn, "CONFIG", "SET",
                       "replica-ignore-disk-write-errors", "yes");

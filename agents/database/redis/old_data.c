@@ -135,7 +135,10 @@ int redis_old_data_link(const struct redis_config *config, bool aof,
     return rc;
 }
 
-/* The dump goes first: without the AOF, a start would load it. */
+/*
+ * The dump is moved first. If the move were interrupted after the AOF had gone,
+ * the next start would load the old dump.
+ */
 static int move_files(const struct redis_config *config, const char *kept)
 {
     static const enum redis_setting files[] = {REDIS_SET_DBFILENAME,
@@ -198,7 +201,11 @@ static int await_background_save(struct redis_session *redis)
     return redis_session_fail(redis, "cannot query the server");
 }
 
-/* With replica-serve-stale-data no, a replica without a primary refuses BGSAVE. */
+/*
+ * With replica-serve-stale-data no, a replica without a primary refuses BGSAVE.
+ * So the setting is changed for that moment, and a note lets a later action
+ * restore it if this one is killed.
+ */
 static int save_in_background(struct redis_session *redis)
 {
     char serves[8];

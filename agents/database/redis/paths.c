@@ -97,7 +97,7 @@ bool redis_paths_is_too_old(const struct ocf *ocf, char why[OCF_REASON_MAX + 1])
     return true;
 }
 
-/* The server would read it as part of the first directive. */
+/* The server would read a byte-order mark as part of the first directive. */
 static bool has_byte_order_mark(const char *path, uid_t uid)
 {
     char bytes[3] = "";
@@ -135,7 +135,10 @@ int redis_paths_dir_error(const struct redis_config *config)
     return rc;
 }
 
-/* A disk that is read-only or fails is not a matter of rights. */
+/*
+ * Only EACCES shows that the directory is somebody else's. Any other error may
+ * come from a disk that is read-only or fails.
+ */
 static bool is_users_directory(const struct redis_config *config)
 {
     return redis_paths_dir_error(config) != EACCES;
@@ -230,7 +233,10 @@ int redis_paths_check(const struct ocf *ocf)
     return code;
 }
 
-/* The server's user chooses `dir`, and must not have root stop another user's server. */
+/*
+ * The server's user can choose `dir`. So only a directory of that user is
+ * searched, or it could make root stop another user's server.
+ */
 pid_t redis_paths_find_unmanaged(const struct ocf *ocf,
                                  const struct redis_config *config)
 {

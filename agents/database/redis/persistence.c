@@ -204,8 +204,11 @@ static uint64_t size_without_zeros(int fd, uint64_t size)
     return size;
 }
 
-/* Of the last incremental file that has more than zeros. A rewrite begins a file before it has flushed the
- * previous one. */
+/*
+ * The number of the last incremental file that has more than zeros. That need
+ * not be the newest, because a rewrite begins a file before it has flushed the
+ * previous one.
+ */
 static unsigned last_used_number(const struct redis_config *config)
 {
     FILE *manifest = open_manifest(config);
@@ -243,7 +246,10 @@ static uint64_t trim_file(const struct redis_config *config, const char *path)
     return trimmed ? size - end : 0;
 }
 
-/* In an earlier file, zeros may stand for writes on which the later ones build. */
+/*
+ * Files before the last used one are not trimmed. Zeros in those may stand for
+ * lost writes on which later writes build.
+ */
 uint64_t redis_persistence_trim_aof(const struct redis_config *config)
 {
     const unsigned first = last_used_number(config);

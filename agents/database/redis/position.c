@@ -18,8 +18,12 @@ static void add_older(struct position *position, const struct position *older)
     position_extend(position, older);
 }
 
-/* A partial resynchronization delivers the new ID at once, and the writes that precede it
- * later. The offset continues from one ID to the next. */
+/*
+ * Adds the source's earlier IDs (`source_base`), as far as the server has their
+ * writes. A partial resynchronization delivers the new ID at once, but the
+ * writes that precede it only later. The offset shows how far they have come,
+ * because it continues from one ID to the next.
+ */
 static void add_awaited(struct redis_history *history,
                         const struct redis_info *info)
 {
@@ -175,7 +179,11 @@ void redis_position_reset_counters(struct redis_history *history,
 bool redis_position_detect_gap(struct redis_history *history,
                                const struct redis_info *info, bool evicts)
 {
-    /* An isolated server may have been a donor, and evicted keys with role:master. */
+    /*
+     * An isolated server may have been a donor, and evicted keys with
+     * role:master. That is no gap, so its counters count only if
+     * replica-ignore-maxmemory was off.
+     */
     bool standby = history->state == REDIS_STANDBY ||
                    history->state == REDIS_COPYING ||
                    (history->state == REDIS_ISOLATED && evicts);
@@ -192,7 +200,10 @@ bool redis_position_detect_gap(struct redis_history *history,
     history->rejected = rejected;
     history->gaps++;
     history->damaged = history->may_have_more = true;
-    /* Only a copy that begins after this repairs it. */
+    /*
+     * Only a copy that begins after this moment repairs the gap, so one that is
+     * under way or has just arrived no longer counts.
+     */
     history->has_last = history->copied = false;
     history->old_id[0] = '\0';
     history->source_base.count = 0;

@@ -4,7 +4,10 @@
 #include "agents/database/redis/paths.h"
 #include "agents/database/redis/session.h"
 
-/* QUIT needs no login, and is no error in any state. The server logs no refusal. */
+/*
+ * The greeting is QUIT, which needs no login, and is no error in any state. The
+ * server logs no refusal, so this always returns true.
+ */
 bool redis_pulse_greet(const struct ocf *ocf, uint64_t until_ms)
 {
     const struct database database = {.ocf = ocf};
@@ -20,7 +23,9 @@ bool redis_pulse_greet(const struct ocf *ocf, uint64_t until_ms)
     return true;
 }
 
-/* A greeting leaves no line in any log. */
+/*
+ * The pulse greets in every beat, because a greeting leaves no line in any log.
+ */
 bool redis_pulse_needs_greeting(const struct ocf *ocf)
 {
     (void)ocf;

@@ -7,10 +7,16 @@
 #include "agents/database/redis/start.h"
 #include "agents/database/support/budget.h"
 
-/* A min-replicas-max-lag of 0 would disable min-replicas-to-write. */
+/*
+ * The donor's min-replicas-max-lag. The administrator's value may be 0, which
+ * would disable min-replicas-to-write, and let the donor take writes.
+ */
 #define DONOR_MAX_LAG "3"
 
-/* An isolated server does not use masteruser, so this value can record the change. */
+/*
+ * masteruser has this value while the agent has turned STOP_WRITES off, so that
+ * any node's agent can undo that. An isolated server does not use masteruser.
+ */
 #define UNSAVED_MARK "hotwarm-unsaved"
 #define STOP_WRITES "stop-writes-on-bgsave-error"
 
@@ -53,8 +59,10 @@ struct redis_conn *redis_replication_connect(struct redis_session *redis,
         snprintf(why, REDIS_WHY_BYTES, "%s",
                  answered ? "its server was not started by the cluster"
                           : remote->error);
-    /* A replica discards its data before it finds that it cannot load a copy, and then asks
-     * for the next one. */
+    /*
+     * The agent has to refuse this itself. A replica discards its data before
+     * it finds that it cannot load a copy, and then asks for the next one.
+     */
     else if (!redis_info_can_load(&redis->info, other) &&
              needs_full_copy(&redis->info, other))
         snprintf(why, REDIS_WHY_BYTES,
@@ -100,7 +108,10 @@ void redis_replication_forbid_unsaved(struct redis_conn *conn)
                       "");
 }
 
-/* Only a replica gets a new ID by REPLICAOF NO ONE. */
+/*
+ * The server is isolated first, because REPLICAOF NO ONE gives a new ID only to
+ * a replica. The transaction keeps clients from seeing role:master in between.
+ */
 bool redis_replication_change_id(struct redis_conn *conn)
 {
     bool queued;

@@ -26,8 +26,12 @@ static void set_unknown(struct redis_history *history)
     set_at_least(history, (struct position){.count = 0});
 }
 
-/* Before the first promotion, RDB files of former replicas can be compared by their IDs.
- * After it, an old ID would make a restored backup look like a lagging standby. */
+/*
+ * Marks data that the agent cannot account for. Before the first promotion,
+ * they keep their replication ID, so that the RDB files of former replicas can
+ * be compared. After it, they get an author of their own, because an old ID
+ * would make a restored backup look like a lagging standby.
+ */
 static void set_foreign(struct redis_history *history,
                         const struct redis_info *info,
                         const struct redis_restart *found)
@@ -53,7 +57,11 @@ static bool has_all_its_writes(const struct redis_history *history)
                   history->position.parts[0].author) == 0;
 }
 
-/* An isolated server may still rewrite its AOF, unless the agent has stopped it. */
+/*
+ * Whether the AOF holds exactly the position at which the server was isolated.
+ * A rewritten AOF counts if it has all keys, because an isolated server may
+ * still rewrite it, unless the agent has stopped it.
+ */
 static bool is_final(const struct redis_history *history,
                      const struct redis_info *info, enum redis_aof_change aof)
 {
@@ -110,15 +118,21 @@ static void set_exactly(struct redis_history *history,
     history->unverified = true;
 }
 
-/* A server's own RDB files only get newer. When the agent stops it, it saves all or
- * nothing. */
+/*
+ * Whether a changed RDB file is somebody else's. A server's own files only get
+ * newer. And after the agent has stopped it, the file is either unchanged or
+ * has all of its data.
+ */
 static bool rdb_was_replaced(const struct redis_history *history,
                              const struct redis_restart *found)
 {
     return history->stopped || found->rdb.ctime < history->rdb.ctime;
 }
 
-/* It changed its ID for a full copy that never came, and saved its data under that ID. */
+/*
+ * Whether the server changed its ID for a full copy that never came, and then
+ * saved its old data under that ID.
+ */
 static bool saved_before_copy(const struct redis_history *history,
                               const struct redis_info *info)
 {
@@ -136,8 +150,10 @@ static void evaluate_rdb(struct redis_history *history,
     bool recorded = history->last.id[0] != '\0';
     bool changed = recorded && found->rdb.sum != history->rdb.sum;
     bool isolated = history->state == REDIS_ISOLATED;
-    /* It loaded an RDB file without an ID and has not written since, so it saves no ID
-     * either. */
+    /*
+     * The server had loaded an RDB file without an ID, and has not written
+     * since. It then saves no ID either, and the old position still holds.
+     */
     bool idle =
         isolated && has_all_keys(history, info) &&
         history->empty_id[0] != '\0' &&

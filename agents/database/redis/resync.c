@@ -102,7 +102,10 @@ static bool find_client(struct inquiry *inquiry)
     snprintf(user, sizeof user, " user=" REDIS_ACCOUNT_STANDBY " ",
              inquiry->redis->database->self);
     for (const char *line; (line = strsep(&rest, "\n")) != NULL;) {
-        /* One that the source has not yet found dead may still be listed. */
+        /*
+         * The newest connection counts. An older one may still be listed, if
+         * the source has not yet found it dead.
+         */
         if (strstr(line, user) == NULL || field(line, "id=") < now[CLIENT])
             continue;
         now[CLIENT] = field(line, "id=");
@@ -179,8 +182,11 @@ static bool cannot_save(struct inquiry *inquiry)
     return false;
 }
 
-/* Older servers do not count overflows. The buffer then had at most what it had at the last
- * monitor, and the writes since. The server takes a limit below the backlog's size for that size. */
+/*
+ * Older servers do not count overflows, so the agent also estimates the buffer:
+ * it held at most what it had at the last monitor, plus the writes since. The
+ * server raises a hard limit that is below the backlog's size to that size.
+ */
 static bool overflows(struct inquiry *inquiry)
 {
     const uint64_t *before = inquiry->before.of;
@@ -232,7 +238,7 @@ static bool is_outrun(struct inquiry *inquiry)
         redis_conn_config_number(inquiry->remote, "repl-timeout"));
 }
 
-/* The file of the next copy may be growing already. */
+/* The bytes of the next copy, which may be arriving already, count as room. */
 static bool lacks_room(struct inquiry *inquiry)
 {
     const char *dir = redis_session_dir(inquiry->redis);
@@ -299,8 +305,11 @@ static bool has_failed(struct inquiry *inquiry)
                  inquiry->node);
 }
 
-/* The connection has ended, and the counters do not have the next copy yet. They are read first, so
- * that copy's connection may be listed already. */
+/*
+ * Whether this look has come between two copies: the old connection has ended,
+ * and the counters do not include the next copy yet. They are read before the
+ * list of clients, so that copy's connection may be listed already.
+ */
 static bool is_between(const struct inquiry *inquiry)
 {
     const uint64_t *before = inquiry->before.of, *now = inquiry->now.of;

@@ -22,7 +22,10 @@
 enum { LOADING_TIMEOUT_MS = 2000, PAUSE_MS = 100 };
 enum { ROOM_CLIENTS = 8 };
 
-/* A timeout then counts as LOADING: the server answers only between large chunks of its data. */
+/*
+ * While the server starts, a timeout counts as LOADING, because it answers only
+ * between large chunks of its data.
+ */
 static bool is_starting(const struct redis_session *redis)
 {
     return smallfile_exists(&redis->run_dir, REDIS_FILE_LOADING);
@@ -123,7 +126,10 @@ bool redis_session_lacks_socket(const struct redis_session *redis)
            errno == ENOENT;
 }
 
-/* systemd removes the socket's directory when the server's own unit stops. */
+/*
+ * Connects over TCP if the socket is gone. systemd removes the socket's
+ * directory when the distribution's unit of the server stops.
+ */
 static struct redis_conn *open_port(const struct redis_session *redis,
                                     struct redis_limits limits)
 {
@@ -133,7 +139,10 @@ static struct redis_conn *open_port(const struct redis_session *redis,
     if (database->self == NULL || is_starting(redis) ||
         !redis_session_lacks_socket(redis))
         return NULL;
-    /* Else the port may be another server's. */
+    /*
+     * The port is used only while the agent's own server runs. Otherwise it may
+     * be another server's.
+     */
     program_look_until(redis->ocf, limits.deadline_ms, &program);
     return program.state == PROGRAM_RUNS
                ? redis_endpoint_open_noted(
@@ -223,7 +232,10 @@ static bool note_client(const struct peer *peer,
     return false;
 }
 
-/* Another program, or another Redis, may have the same port at another address. */
+/*
+ * Only the clients of the server's own addresses count. Another program, or
+ * another Redis, may have the same port at another address.
+ */
 static void find_clients(const char *bind, struct crowd *crowd)
 {
     char word[REDIS_HOST_BYTES];
@@ -236,7 +248,10 @@ static void find_clients(const char *bind, struct crowd *crowd)
                                note_client, crowd, &(unsigned){0});
 }
 
-/* Redis reserves no connection. Only sockets of its user are reset. */
+/*
+ * Redis reserves no connection for an administrator, so the agent resets those
+ * of a few clients. It resets only sockets of the server's user.
+ */
 static void make_room(struct redis_session *redis)
 {
     const struct database_kind *kind = ocf_kind(redis->ocf);
@@ -253,7 +268,10 @@ static void make_room(struct redis_session *redis)
                 crowd.count);
 }
 
-/* The server refuses that if the script has written. */
+/*
+ * Ends a running script. The server refuses that if the script has written, so
+ * no write is left half done.
+ */
 static void end_script(struct redis_session *redis)
 {
     char why[REDIS_WHY_BYTES];
@@ -276,15 +294,21 @@ int redis_session_connect(struct redis_session *redis)
     char why[REDIS_WHY_BYTES] = "";
     unsigned attempts = 0;
 
-    /* A script usually ends soon, and clients disconnect. */
+    /*
+     * BUSY and maxclients are retried, because a script usually ends soon, and
+     * clients disconnect.
+     */
     while (!redis_session_try_connect(redis, why)) {
         if ((redis->failure != REDIS_SCRIPT &&
              redis->failure != REDIS_MAXCLIENTS) ||
             ocf_now_ms() + PAUSE_MS >= redis->database->progress_ms)
             return report_failure(redis, redis->failure,
                                   "cannot query the server", why);
-        /* The first failure may be that of an old connection. After a remedy, the next attempt has to
-         * precede the clients that connect again. */
+        /*
+         * The first failure may be that of an old connection, so the agent
+         * tries once more before it uses a remedy. After a remedy it does not
+         * pause, or clients that connect again would take the room.
+         */
         if (!redis->insists || attempts++ % 2 == 0)
             poll(NULL, 0, PAUSE_MS);
         else if (redis->failure == REDIS_SCRIPT)

@@ -63,8 +63,11 @@ static void add_addresses(struct argv *argv, const char *text)
     }
 }
 
-/* The server's default overflows so quickly that each failover would need a full copy. But
- * the backlog counts towards maxmemory, and must leave that to the data. */
+/*
+ * The server's default backlog overflows so quickly that each failover would
+ * need a full copy. But the backlog counts towards maxmemory, so it gets at
+ * most a small share of that.
+ */
 static void add_backlog(struct argv *argv, uint64_t maxmemory)
 {
     uint64_t share = maxmemory / BACKLOG_SHARE;
@@ -85,7 +88,10 @@ static int launch(const struct ocf *ocf, const struct redis_config *config,
         "yes", "--min-replicas-to-write", "0",
         /* A standby must hold all keys of its primary. */
         "--replica-ignore-maxmemory", "yes",
-        /* It would crash after a failed save, and lose the data in its memory. */
+        /*
+         * Otherwise a replica would crash after a failed save, and lose the
+         * data in its memory.
+         */
         "--replica-ignore-disk-write-errors", "yes",
         /* A full disk must not prevent a shutdown. */
         "--shutdown-on-sigterm", "force",
@@ -176,8 +182,12 @@ static void append_tail(uid_t uid, const char *path, off_t from, char *text)
     close(fd);
 }
 
-/* If the cause has passed, the server keeps running. It has taken no writes, and SIGKILL
- * leaves its files as the history describes them, which a save at shutdown would not. */
+/*
+ * Ends the server that explain_end has started. If the cause of the failure has
+ * passed, it keeps running, and is killed. It has taken no writes, and SIGKILL
+ * leaves its files as the history describes them, which a save at shutdown
+ * would not.
+ */
 static void end_second_start(const struct ocf *ocf)
 {
     uint64_t until_ms = ocf_now_ms() + SECOND_START_MS;

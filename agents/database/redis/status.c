@@ -66,8 +66,12 @@ static int primary_status(const struct redis_session *redis,
 
     status->acks = (unsigned)redis->min_replicas;
     status->ackers = info->good_replicas;
-    /* Clients never wait: their writes are refused. Before the first standby connects they
-     * are even accepted, so the record must show at once that the primary is alone. */
+    /*
+     * Redis' clients never wait for a standby: their writes are refused. Before
+     * the first standby connects, they are even accepted. So the status claims
+     * a long wait, which makes the record show at once that the primary is
+     * alone.
+     */
     if (info->good_replicas < redis->min_replicas ||
         info->connected_replicas == 0)
         status->waits_ms = DRIVER_PATIENCE_MS;
@@ -88,7 +92,11 @@ int redis_status_read(const struct redis_session *redis, uint64_t behind,
     const struct redis_info *info = &redis->info;
     bool standby = !info->master && !redis_observe_is_isolated(redis);
 
-    /* If it were promoted again, the standbys would copy that other server's data. */
+    /*
+     * The primary has been made a replica of some other server, so the monitor
+     * fails. If it were promoted again, the standbys would copy that server's
+     * data.
+     */
     if (history->state == REDIS_PRIMARY && (standby || history->stray))
         return OCF_FAIL(redis->ocf, 1, REDIS_STATUS_MADE_REPLICA);
     status->writable = redis_observe_is_primary(redis);
@@ -109,7 +117,10 @@ int redis_status_read(const struct redis_session *redis, uint64_t behind,
         snprintf(status->source, sizeof status->source, "%s",
                  database_node(redis->database, info->master_host));
         check_standby(redis, behind >> 20, status);
-        /* A resynchronization that makes progress stays on its link. */
+        /*
+         * A resynchronization that makes progress is not moved to another
+         * network link, which would make it start again.
+         */
         if (!info->syncing || info->silent_s > PING_LATE_S)
             route_check_source(redis->database, info->master_host, status);
     }

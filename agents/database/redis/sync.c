@@ -60,7 +60,10 @@ static void disconnect_non_members(struct redis_session *redis,
     free(list);
 }
 
-/* Of a line of CLIENT LIST. A replica that works sends something every second. */
+/*
+ * Whether the replica in that line of CLIENT LIST is a node that is silent, and
+ * whose port is not open. A replica that works sends something every second.
+ */
 static bool is_lost(struct redis_session *redis, const char *line)
 {
     enum { SILENT_S = 5, KNOCKS_MS = 5000 };

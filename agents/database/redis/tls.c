@@ -119,7 +119,10 @@ static ssize_t send_some(void *context, const void *data, size_t len,
                          short *events)
 {
     struct redis_tls *tls = context;
-    /* The first command makes the handshake, which reads in tls-ca-cert-dir. */
+    /*
+     * The first command makes the handshake, which reads files in
+     * tls-ca-cert-dir. So it runs as the server's user.
+     */
     uid_t uid = library.SSL_is_init_finished(tls->ssl) ? 0 : tls->uid;
     struct as_user user;
     int rc = -1;

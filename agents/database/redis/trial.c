@@ -49,7 +49,10 @@ static int rate(const char *place, const char *line, const char *directive,
                                                  : 1;
 }
 
-/* The server names a line, but not its file; or only the setting. */
+/*
+ * Finds the file and line of an error. The server names only a line without its
+ * file, or only the setting.
+ */
 static void find_place(struct redis_trial *trial, const char *directive,
                        const char *evidence, char place[PLACE_BYTES])
 {
@@ -90,7 +93,10 @@ enum redis_verdict redis_trial_reject(struct redis_trial *trial,
     return reject(trial, directive, why, why);
 }
 
-/* The server's own message may quote a password. */
+/*
+ * The fault names only the line of the ACL file, because the server's own
+ * message may quote a password.
+ */
 static bool find_acl_error(struct redis_trial *trial, const char *output)
 {
     const char *name = trial->config.values[REDIS_SET_ACLFILE];
@@ -162,10 +168,16 @@ static void make_command(const struct ocf *ocf, const struct redis_trial *trial,
         argv_add(argv, "--%s", options[i][0]);
         argv_add(argv, "%s", options[i][1]);
     }
-    /* Without a port, only this makes it read the TLS files. */
+    /*
+     * The trial has no TLS port, so only this option makes the server read the
+     * TLS files.
+     */
     if (atoi(trial->config.values[REDIS_SET_TLS_PORT]) != 0)
         argv_add_text(argv, "--tls-replication yes");
-    /* That demands an authority, which a server that verifies nobody may lack. */
+    /*
+     * tls-replication needs a certificate authority, which a server that
+     * verifies nobody may lack. So the trial gets a dummy.
+     */
     if (atoi(trial->config.values[REDIS_SET_TLS_PORT]) != 0 &&
         strcasecmp(trial->config.values[REDIS_SET_TLS_AUTH], "no") == 0 &&
         !redis_config_replicates_with_tls(&trial->config))
@@ -191,7 +203,10 @@ enum redis_verdict redis_trial_run(const struct ocf *ocf,
     if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0)
         return verdict;
     make_command(ocf, trial, &argv);
-    /* It insists on listening somewhere. */
+    /*
+     * The server refuses to start unless it listens somewhere, so it gets a
+     * socket of its own.
+     */
     snprintf(socket, sizeof socket, ".t%d", (int)getpid());
     argv_add(&argv, "--unixsocket");
     argv_add(&argv, "%s/%s", rundir.path, socket);
