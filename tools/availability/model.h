@@ -55,7 +55,11 @@ struct model {
 /* Shares of the time, in the long run. */
 struct model_result {
     double share[MODEL_PHASES];
-    double down; /* all but MODEL_SERVING; 1 minus that would lose its digits */
+    /*
+     * All but MODEL_SERVING. Subtracting that share from 1 would lose the
+     * digits.
+     */
+    double down;
 };
 
 struct model_result model_solve(const struct model *model);

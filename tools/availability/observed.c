@@ -21,8 +21,11 @@ static double seconds_of(const json_t *object, const char *key_ms)
     return (double)tree_get_number(object, key_ms) / 1000;
 }
 
-/* Of a group, only the latest events of other nodes are known. If they begin after the loss,
- * the first of them may be much later than the return. */
+/*
+ * Adds the time until the lost node returned. Of a replica group, only the
+ * latest events of other nodes are known. If they begin after the loss, the
+ * first of them may be much later than the real return, so it is not counted.
+ */
 static void add_return(struct sums *sums, const json_t *history,
                        const json_t *failover, bool database)
 {

@@ -9,7 +9,7 @@
 
 #define DIGITS "0123456789"
 
-/* No "m": it may be minutes or months. */
+/* There is no unit "m", because it could mean minutes or months. */
 static const struct {
     double seconds;
     bool printed;
@@ -49,7 +49,7 @@ static double read_number(const char **text)
     if (*mark == ',') {
         if (strspn(mark + 1, DIGITS) == 3 && copy[0] != '0' &&
             strchr(*text, '%') == NULL)
-            return NAN; /* thousands, or thousandths */
+            return NAN; /* "1,000" may be 1000 or 1.000 */
         *mark = '.';
     }
     double number = strtod(copy, &end);
