@@ -31,7 +31,10 @@ struct others {
 static struct others count_others(const struct group *group, const json_t *own)
 {
     struct others others = {.standbys = database_count_standbys(group, own)};
-    /* With only nosync standbys, a failover would wait for this node. */
+    /*
+     * If all other standbys are nosync, none can take over: only this node
+     * would have every acknowledged write, so a failover would wait for it.
+     */
     bool complete =
         !cluster_is_database(group->resource) || others.standbys.counted > 0;
 
@@ -146,7 +149,10 @@ static void check_group(const struct group *group, void *context)
     struct check *check = context;
     const json_t *own = tree_find(group->tree, "members", "node", check->node);
     struct others others = count_others(group, own);
-    /* A voter that waits, or does not answer, may be the one that the others need. */
+    /*
+     * A voter counts even if it is waiting or does not answer now, because it
+     * may be the one that the others need for a majority.
+     */
     bool counts = !lines_has_word("stopped unknown quarantined refused",
                                   tree_get_text(own, "role")) &&
                   (tree_get_flag(own, "voter") || !tree_has(own, "voter"));

@@ -256,7 +256,10 @@ static int check_cluster(struct drill *drill, json_t *cluster)
     return COMMAND_GOOD;
 }
 
-/* The client avoids the target, because on its own node it would not test ARP. */
+/*
+ * The client runs on a standby other than the target, if there is one. On the
+ * new primary's own node, it would not test that ARP follows the address.
+ */
 static void choose_client(struct drill *drill)
 {
     tree_string(drill->result, "client", SURVEY("target"));
@@ -272,7 +275,11 @@ static int choose_address(struct drill *drill, const json_t *cluster)
 {
     const char *address = drill->call->given[ADDRESS];
     const json_t *pooler = pooler_find(cluster, drill->order.resource);
-    bool is_source = false; /* of connections from the node that has it */
+    /*
+     * Whether the node that holds the address also uses it as the source of its
+     * own connections.
+     */
+    bool is_source = false;
 
     if (address == NULL && pooler != NULL && !cluster_is_disabled(pooler)) {
         tree_string(drill->result, "pooler", tree_get_text(pooler, "name"));
@@ -353,7 +360,10 @@ static int cause_fault(struct drill *drill)
     return code;
 }
 
-/* In a process of its own, because redundancy may return before cause_fault does. */
+/*
+ * Measures the recovery. It runs in a process of its own, because redundancy
+ * may return before cause_fault does.
+ */
 static void watch(const struct drill *drill, struct recovery *recovery)
 {
     const uint64_t began_ms = ocf_now_ms(),
@@ -430,7 +440,10 @@ static bool has_all_writes(struct drill *drill, const char *client)
            FAIL("acknowledged writes were lost");
 }
 
-/* The question may have waited for long. */
+/*
+ * Checks the cluster again, because the administrator may have taken long to
+ * confirm.
+ */
 static bool is_as_planned(struct drill *drill)
 {
     json_t *cluster = cluster_read(), *planned = json_deep_copy(drill->survey);

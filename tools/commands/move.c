@@ -34,7 +34,10 @@ static const int endings[] = {SIGINT, SIGTERM, SIGHUP};
 
 enum { ENDINGS = sizeof endings / sizeof endings[0] };
 
-/* They stay blocked: the process ends soon, and has to report the outcome of the move. */
+/*
+ * The signals stay blocked afterwards: the process ends soon, and has to report
+ * the outcome of the move.
+ */
 void move_block_signals(void)
 {
     sigset_t set;
@@ -103,7 +106,11 @@ static void add_expiry(struct buf *xml, uint64_t seconds)
                held.token, date);
 }
 
-/* Neither way brings back a constraint that was removed. Returns move_is_interrupted. */
+/*
+ * Renews the key in the replica group, and the constraint's date if that is an
+ * early one. Neither brings back a constraint that somebody has removed.
+ * Returns move_is_interrupted.
+ */
 static bool renew(void)
 {
     struct buf xml = {0};
@@ -132,7 +139,10 @@ static void hold(const struct call *call, const json_t *resource,
     held.listed = cluster_is_database(resource) && list_constraint();
 }
 
-/* The role is the rule's: on the constraint, Pacemaker 2.1 ignores it if there is a rule. */
+/*
+ * The role goes on the rule, because Pacemaker 2.1 ignores a role on a
+ * constraint that has a rule.
+ */
 static int constrain(const char *id, const json_t *resource, uint64_t timeout_s,
                      bool bans)
 {
@@ -147,13 +157,20 @@ static int constrain(const char *id, const json_t *resource, uint64_t timeout_s,
                !bans && cluster_promoted_max(resource) > 0 ? " role='Promoted'"
                                                            : "",
                id, held.node);
-    /* Else Pacemaker would demote the primary for a target that has yet to start. */
+    /*
+     * The constraint applies only once the target has a promotion score.
+     * Otherwise Pacemaker would demote the primary for a target that has yet to
+     * start.
+     */
     if (!bans && cluster_is_database(resource))
         buf_printf(&xml,
                    "<expression id='%s-score' attribute='master-%s' "
                    "operation='defined'/>",
                    id, tree_get_text(resource, "name"));
-    /* A ban may stop the last instance whose monitor could remove it. */
+    /*
+     * A ban always gets an early date, because it may stop the last instance
+     * whose monitor could remove it.
+     */
     held.redated = bans || !held.listed;
     add_expiry(&xml, EXPIRY_S + (held.redated ? 0 : timeout_s));
     buf_printf(&xml, "</rule></rsc_location>");
@@ -171,7 +188,10 @@ static void remove_earlier(const char *id)
     change("--delete", xml);
 }
 
-/* By its token: a later command may have replaced the constraint. */
+/*
+ * Removes the constraint by its token, and not by its id: a later command may
+ * have replaced it with its own.
+ */
 static bool release(void)
 {
     struct record_store_conn *store = &held.store;
@@ -221,8 +241,11 @@ static int settle(const json_t *resource, const char *node, uint64_t timeout_s,
     return is_there(resource, node, bans) ? COMMAND_GOOD : COMMAND_FAILED;
 }
 
-/* Pacemaker then probes the instances, and must know their roles again before it plans the move.
- * False: the error was printed. */
+/*
+ * After a cleanup Pacemaker probes the instances. Wait for that, because it
+ * must know their roles again before it plans the move. False: the error was
+ * printed.
+ */
 static bool clear_failures(const json_t *resource, uint64_t timeout_s)
 {
     json_t *cluster = cluster_read();

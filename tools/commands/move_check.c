@@ -7,7 +7,7 @@
 #include "tools/facts/reports.h"
 #include "tools/output/findings.h"
 
-/* Constraints may form a circle. */
+/* The number of steps is bounded, because constraints may form a circle. */
 const json_t *move_check_root(const json_t *cluster, const json_t *resource)
 {
     for (size_t i = tree_size(cluster, "resources");
@@ -57,7 +57,10 @@ static void check_resource(const struct group *group, json_t *result,
         findings_add(result, SWITCHOVER_UNMANAGED, name);
     else if (has_old_failure(group->resource) && !recovered)
         findings_add(result, SWITCHOVER_OLD_FAILURE, name, name);
-    /* Each other node needs a connection, and so does a writer. */
+    /*
+     * As the primary, the node needs a free connection for each other node, and
+     * one for a writer.
+     */
     else if (reports_connections(group, member, &used, &most) &&
              used + tree_size(group->tree, "members") > most)
         findings_add(result, SWITCHOVER_NO_CONNECTIONS, name, node,

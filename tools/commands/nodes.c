@@ -59,7 +59,10 @@ static void set(const struct plan *plan, const char *kind, const char *id,
     show_change(plan, id, name, value);
 }
 
-/* An opt-in cluster needs a constraint. */
+/*
+ * In an opt-in cluster (symmetric-cluster=false), a node is also excluded
+ * unless a constraint allows it.
+ */
 static bool is_excluded(const struct plan *plan, const json_t *resource,
                         const char *node)
 {
@@ -96,7 +99,10 @@ static uint64_t place(const struct plan *plan, const json_t *resource,
         json_array_append_new(plan->steps, step);
         show_change(plan, top, "not-on", witness);
     }
-    /* Constraints that this does not understand may place it. */
+    /*
+     * Never go below the instances that run now: constraints that this code
+     * does not understand may have placed them.
+     */
     if (count < tree_size(resource, "instances"))
         count = tree_size(resource, "instances");
     if (tree_get_flag(resource, "clone") &&
@@ -105,7 +111,10 @@ static uint64_t place(const struct plan *plan, const json_t *resource,
     return count;
 }
 
-/* Turning it on is left to the administrator, who may have chosen failover=fenced. */
+/*
+ * Turns fast failover off if too few voters remain. Turning it on is only
+ * advised, because the administrator may have chosen failover=fenced.
+ */
 static void plan_failover(const struct plan *plan, const json_t *database,
                           uint64_t voters, uint64_t servers)
 {
@@ -217,7 +226,11 @@ static void set_voters(const struct plan *plan, const char *name,
     set(plan, "parameters", name, "expected_voters", RULES_NUMBER(voters));
 }
 
-/* A database starts only beside a promoted voter. Any other group keeps a valid number of voters. */
+/*
+ * A database starts only beside a promoted voter, so a group with databases
+ * gets a voter on every node that may run it. Any other group keeps its number
+ * of voters if that is still valid.
+ */
 static void plan_group(const struct plan *plan, const json_t *replicas)
 {
     const char *name = tree_get_text(replicas, "name");

@@ -129,7 +129,10 @@ static void add_kind(const struct group *group, json_t *row)
         tree_string(row, "kind", strcmp(agent, "vip") == 0 ? "address" : agent);
 }
 
-/* Pacemaker lists such a result also after its cause has gone, so it does not change the state. */
+/*
+ * Shows a degraded result of a monitor as a warning. It does not change the
+ * state, because Pacemaker still lists it after its cause has gone.
+ */
 static void add_degraded_result(const struct group *group, json_t *row)
 {
     TREE_EACH (failure, group->resource, "failures") {

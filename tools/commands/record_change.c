@@ -197,8 +197,11 @@ static void print_plan(const json_t *result)
 
 /* ---- applying the plan ---- */
 
-/* The position of a node that still gets writes is only an earlier one, which its agent may renew. What
- * follows from it is in the outcomes and findings. */
+/*
+ * The plans may differ in the position of a node that still gets writes,
+ * because its agent renews that at any time. If the new position changes
+ * anything, the outcomes or the findings differ too.
+ */
 static bool is_same_plan(const json_t *plan, const json_t *other)
 {
     json_t *both =
@@ -215,7 +218,10 @@ static bool is_same_plan(const json_t *plan, const json_t *other)
     return same;
 }
 
-/* People take their time to confirm, and the agents write meanwhile. */
+/*
+ * Makes the plan again before it writes, because the agents may have changed
+ * the record while the administrator was confirming.
+ */
 static int carry_out(struct attempt *attempt, const json_t *confirmed)
 {
     struct record_change *change = &attempt->change;

@@ -106,7 +106,10 @@ static const char *allow_start(const char *name, const char *node)
                     : "once Pacemaker starts the resource there";
 }
 
-/* The agent sets aside data on which no server works only for REINIT_KEY. */
+/*
+ * Also sets REINIT_KEY. Only with that key does the agent set aside data on
+ * which the server does not work.
+ */
 static int finish(const struct record_change *change)
 {
     const char *name = tree_get_text(change->result, "name"),

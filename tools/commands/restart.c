@@ -66,8 +66,11 @@ static bool refuses_statements(const struct call *call)
            strcmp(call->given[OPTION_LONG], "refuse") == 0;
 }
 
-/* Whoever delays the other standby has chosen a database that can never spare one, so a note suffices.
- * With sync_strict, writes would wait. */
+/*
+ * Whether the other standby is a delayed one. The administrator has then chosen
+ * a database that can never spare a standby, so a restart gets a note and is
+ * not refused. The exception is sync_strict, with which writes would wait.
+ */
 static bool has_delayed_spare(const struct group *group)
 {
     TREE_EACH (member, group->tree, "members") {
@@ -120,7 +123,10 @@ static void check_order(const struct group *group, const struct call *call,
             group->name);
 }
 
-/* check_order has named the defect of a member that is not ready. */
+/*
+ * Skips a member whose rule comes from a defect, because check_order has named
+ * that already.
+ */
 static void check_defects(const struct group *group, json_t *result)
 {
     TREE_EACH (member, group->tree, "members") {
@@ -200,14 +206,20 @@ static void make_plan(const struct group *group, const struct call *call,
     if (has_delayed_spare(group) &&
         database_count_standbys(group, NULL).promotable <= 1)
         cluster_note(group->cluster, DELAYED_SPARE);
-    /* The ready ones remain for a failover meanwhile. */
+    /*
+     * Restart the standbys that are not ready first, so that the ready ones
+     * remain for a failover meanwhile.
+     */
     add_standbys(group, result, true);
     add_standbys(group, result, false);
     add_step(result, "switchover", to);
     add_restart(result, database_primary_or_candidate(group));
 }
 
-/* One of two voters hands its vote over before it stops. */
+/*
+ * A group of two voters needs no spare one, because a voter hands its vote over
+ * before it stops.
+ */
 static void check_replicas(const struct restart *restart,
                            const struct group *group, json_t *result)
 {
@@ -237,7 +249,10 @@ static void check_replicas(const struct restart *restart,
         findings_add(result, RESTART_NO_MAJORITY, group->name, group->name);
 }
 
-/* A server restarts with its node's replica. So this adds only the other nodes, those that serve last. */
+/*
+ * A server restarts together with its node's replica. So this adds steps only
+ * for the nodes that run no server, and those that serve come last.
+ */
 static void plan_replicas(struct restart *restart, json_t *cluster)
 {
     const json_t *replicas = cluster_group(
@@ -401,7 +416,11 @@ static void check_successor(const struct restart *restart, const char *node,
     group_free(&group);
 }
 
-/* The restarted servers may not have been inspected yet, and a score follows a monitor later. */
+/*
+ * Waits for new reports, because the restarted servers may not have been
+ * inspected yet. If the successor has a defect, its score follows only with its
+ * next monitor, so that is awaited too.
+ */
 static void check_switchover(const struct restart *restart,
                              const struct group *group, json_t *result,
                              const char *node)
@@ -418,7 +437,7 @@ static void check_switchover(const struct restart *restart,
     check_successor(restart, node, result);
 }
 
-/* The plan may be minutes old by now. */
+/* Checks again before each step, because the plan may be minutes old by now. */
 static int check_step(const struct restart *restart, const json_t *step)
 {
     const char *node = tree_get_text(step, "node");
@@ -478,7 +497,10 @@ static int run_step(const struct restart *restart, size_t at)
     return code;
 }
 
-/* The primary's restart follows the switchover. */
+/*
+ * For a switchover, the guide gets the old primary's name, which is that of the
+ * next step.
+ */
 static int run_guided(const struct restart *restart, size_t at)
 {
     const struct restart_guide *guide = restart->guide;
@@ -544,7 +566,10 @@ static int run_rounds(const struct restart *restart)
     return run_steps(restart, planned);
 }
 
-/* An edit by hand may lock clients out. The first standby shows that, before the primary moves. */
+/*
+ * Checks a login after each restart. A file that was edited by hand may lock
+ * clients out, and the first standby then shows that before the primary moves.
+ */
 static int run_with_logins(struct restart restart, const struct group *group)
 {
     struct buf nodes = {0};

@@ -66,7 +66,7 @@ static void warn(const struct call *call)
     putchar('\n');
 }
 
-/* As the first start of the resource would. */
+/* Creates the directory as the first start of the resource would. */
 static bool make_state_dir(const struct call *call)
 {
     struct account owner = {geteuid(), getegid()};
@@ -129,7 +129,10 @@ static int restore(const struct call *call, const struct archive *archive,
     return COMMAND_GOOD;
 }
 
-/* The daemon's user gets no file of root's that is not a backup. */
+/*
+ * The file is checked before the daemon gets its descriptor. Otherwise the
+ * daemon's user could read a file of root's that is no backup.
+ */
 static int check_and_restore(const struct call *call, int file)
 {
     const char *name = call->words[0];

@@ -21,8 +21,13 @@
 
 enum {
     ANSWER_MS = 10000,
-    SILENT_MS = 15 * 60000, /* all keys are sorted before the first one comes */
-    UNFLUSHED = 8 * 1024 * 1024 /* the replica's log may be on the same disk */
+    /* The daemon sorts all keys before it sends the first one. */
+    SILENT_MS = 15 * 60000,
+    /*
+     * Flush this often, so that a large flush does not hold up the replica's
+     * log on the same disk.
+     */
+    UNFLUSHED = 8 * 1024 * 1024
 };
 
 static const char FROM_DISK[] =
@@ -149,7 +154,10 @@ static int refused(const char *error)
                           error, advice);
 }
 
-/* ctl.h would hold the whole reply in memory. */
+/*
+ * Reads the socket directly, because ctl.h would hold the whole reply in
+ * memory.
+ */
 static int from_daemon(const struct call *call, int socket, int file)
 {
     static const char ask[] = "HOTWARM SNAPSHOT\r\n";

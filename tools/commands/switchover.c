@@ -55,7 +55,10 @@ static bool refuses_statements(const struct call *call)
            strcmp(call->given[OPTION_LONG], "refuse") == 0;
 }
 
-/* A move that ends them anyway does not wait for the next monitor, and --check has waited. */
+/*
+ * Waits for the primary's next monitor only if long statements would refuse the
+ * move. With --check, the command has waited for it already.
+ */
 static void check_statements(const struct group *group, const struct call *call,
                              json_t *result)
 {
@@ -167,7 +170,10 @@ static bool could_move(const struct group *group, const struct call *call,
     return possible;
 }
 
-/* Any figure counts: after a bulk load, the age of the writes rises while their number falls. */
+/*
+ * A fall of any figure counts as progress: after a bulk load, the age of the
+ * writes rises while their number falls.
+ */
 static bool has_gained(const json_t *member, uint64_t last[LAGS])
 {
     static const char *const keys[LAGS] = {"lag_entries", "lag_bytes",
@@ -181,8 +187,11 @@ static bool has_gained(const json_t *member, uint64_t last[LAGS])
     return gained;
 }
 
-/* The agent waits for a backlog too, but not as long, and Pacemaker stops an ordinary address
- * meanwhile. */
+/*
+ * Waits here, before the move begins. The agent waits for a backlog too, but
+ * not as long, and by then Pacemaker has stopped an address that constraints
+ * place.
+ */
 static void await_standby(struct group *group, const struct call *call,
                           const char *node)
 {

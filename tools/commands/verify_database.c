@@ -62,7 +62,10 @@ static void compare(const struct comparison *all, struct server *standby)
         standby->kept = true;
         standby->kept_at = primary->reports;
     } else if (primary->reports >= standby->kept_at + 2) {
-        /* The first of the two may have been read before the standby's. */
+        /*
+         * It takes two more reports of the primary, because the first may have
+         * been read from its server before the standby's was.
+         */
         standby->result = "different";
     }
 }
