@@ -37,7 +37,10 @@ static bool has_load_state(const char *name, const char *state)
 
 /* ---- the cluster ---- */
 
-/* Without the added section, the test would write "exiting normally" to Corosync's log. */
+/*
+ * Lets Corosync test its configuration. The added section turns logging off,
+ * because the test would otherwise write "exiting normally" to Corosync's log.
+ */
 static void check_corosync_files(json_t *result, const char *node)
 {
     static const char TEST[] =
@@ -73,7 +76,10 @@ bool doctor_boot_cluster(json_t *result, const json_t *cluster)
         return false;
     else if (!systemd_is_enabled("pacemaker"))
         findings_add(result, DOCTOR_BOOT_CLUSTER, node);
-    /* Pacemaker's unit starts Corosync's, even if that is disabled. */
+    /*
+     * Only a masked Corosync is a fault: Pacemaker's unit starts Corosync's
+     * even if that is disabled.
+     */
     if (has_load_state("corosync", "masked"))
         findings_add(result, DOCTOR_BOOT_MASKED, node, "corosync");
     check_corosync_files(result, node);

@@ -9,7 +9,10 @@ enum {
     AFTER_MS =
         500, /* what Pacemaker and hotwarm need once the node is declared dead */
     SAFE_TOKEN_MS = 1000, /* as in docs/start/install.md */
-    /* There too. After a freeze of 10 s, the links need up to another token to be up again. */
+    /*
+     * As in docs/start/install.md too. After a freeze of 10 s, the links need
+     * up to another token to be up again.
+     */
     LONG_TOKEN_MS = 15000,
     SHORTEST_MS = 1100 /* to detection: a token of 500 ms */
 };
@@ -26,9 +29,12 @@ static uint64_t link_number(const json_t *corosync, const char *prefix,
     return corosync_number(corosync, key, otherwise);
 }
 
-/* A reload derives the links' timers from the token before it (Corosync's issue 813). Timers that grow
- * take the links down for about that token, which a shorter one does not outlast. A small change
- * is harmless. Returns false after a finding. */
+/*
+ * When Corosync reloads, it derives the links' timers from the previous token
+ * (Corosync's issue 813). At the next reload, timers that grow take the links
+ * down for about that token. If that reload also shortens the token, a node is
+ * fenced. A small difference is harmless. Returns false after a finding.
+ */
 static bool check_link_timers(json_t *result, const json_t *corosync)
 {
     uint64_t token_ms =
@@ -57,7 +63,10 @@ static bool check_link_timers(json_t *result, const json_t *corosync)
     return true;
 }
 
-/* A watchdog's timeouts would have to grow first. */
+/*
+ * A long token is not advised with a watchdog, whose timeouts would have to
+ * grow first.
+ */
 static bool suits_long_token(const json_t *cluster)
 {
     return fast_covers_cluster(cluster) &&
@@ -75,7 +84,10 @@ static void check_token(json_t *result, const json_t *cluster,
 
     if (token_ms > SAFE_TOKEN_MS)
         token_ms = SAFE_TOKEN_MS;
-    /* The token is set before the first database. */
+    /*
+     * The manual sets the long token before the first database exists, so that
+     * is no finding in a cluster without resources.
+     */
     if (tree_size(cluster, "resources") == 0 &&
         corosync_token_ms(corosync) == LONG_TOKEN_MS)
         return;

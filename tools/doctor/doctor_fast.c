@@ -20,7 +20,10 @@ static bool list_constraints(const json_t *cluster, const json_t *address,
         const struct link *link = &links[i];
 
         TREE_EACH (constraint, cluster, link->list) {
-            /* That order keeps the address during a demotion. */
+            /*
+             * Keep the one-way order after the demotion: it holds the address
+             * in place until the primary has closed.
+             */
             if ((!cluster_names(constraint, link->one, address) &&
                  !cluster_names(constraint, link->other, address)) ||
                 (tree_is(constraint, "first-action", "demote") &&
@@ -40,7 +43,11 @@ static bool list_constraints(const json_t *cluster, const json_t *address,
     return tied;
 }
 
-/* A clone runs on every node, so it would no longer place what is tied to the address. */
+/*
+ * Advises to turn the address into a clone that follows the database. If other
+ * resources are tied to the address, no command is printed: a clone runs on
+ * every node, so it would no longer place them.
+ */
 static void convert(json_t *result, const json_t *cluster,
                     const json_t *address, const json_t *database)
 {

@@ -72,8 +72,11 @@ static void judge(json_t *result, const struct group *group,
 {
     const json_t *member =
         tree_find(group->tree, "members", "node", attempt->node);
-    /* A firewall can refuse too, but so does a server that is not listening there now. One that does not
-     * replicate may be empty. */
+    /*
+     * A refused connection points to a firewall only if the server should be
+     * listening there now. One that does not replicate may be empty, and an
+     * empty server stays off the network.
+     */
     bool listens = port->listens != FOR_A_COPY &&
                    tree_get_flag(member, "sound") &&
                    cluster_parameter(group->resource, port->bind)[0] == '\0';
@@ -172,8 +175,11 @@ static bool read_report(json_t *result, const struct group *group,
     return true;
 }
 
-/* A report may be from a moment when the other server was restarting, as at the end of a copy. So
- * a refusal counts only in the next one. A node's own copy may delay that. */
+/*
+ * A report may be from a moment when the other server was restarting, as at the
+ * end of a copy. So a refusal counts only if the next report has it too. A node
+ * that is taking a copy itself may not report again in time, and is skipped.
+ */
 static void take_reports(json_t *result, const struct group *group,
                          const struct port *port, const char *run_dir,
                          bool tried)
@@ -183,7 +189,10 @@ static void take_reports(json_t *result, const struct group *group,
         json_t *draft;
         bool answers, refused = false;
 
-        /* Also if the group does not answer, which another finding reports. */
+        /*
+         * The health is also unknown if the group does not answer, which
+         * another finding reports.
+         */
         if (!tree_has(member, "health") || tree_is(member, "health", "unknown"))
             continue;
         draft = json_object();

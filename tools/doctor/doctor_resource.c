@@ -224,7 +224,10 @@ static void check_address(const struct subject *at)
     if (cluster_promoted_max(anchor) > 0 &&
         !tree_is(anchor, "agent", "balancer"))
         need_order(at, anchor, "promote", "start");
-    /* The order that was just advised would form a loop with that one. */
+    /*
+     * If need_order has just advised an order, do not advise the stop order
+     * too: the two would form a loop.
+     */
     if (anchor == NULL || are_tied(at, anchor, "orders", "first", "then"))
         doctor_stop_order(at->result, at->cluster, at->resource);
     TREE_EACH (balancer, at->cluster, "resources") {

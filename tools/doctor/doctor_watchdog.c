@@ -21,7 +21,10 @@ static uint64_t notice_ms(const json_t *corosync)
     return corosync_detection_ms(corosync) + REACTION_MS;
 }
 
-/* The watchdog must expire after that. Pacemaker itself recommends twice its timeout. */
+/*
+ * Pacemaker must wait until sbd has noticed the cut, and the watchdog has then
+ * expired. Pacemaker itself recommends at least twice the watchdog's timeout.
+ */
 static uint64_t needed_wait_s(const json_t *corosync, uint64_t watchdog_ms)
 {
     return (watchdog_ms + MAX(watchdog_ms, notice_ms(corosync)) + 999) / 1000;
