@@ -158,7 +158,10 @@ static void of_replica_group(const struct group *group)
 
 /* ---- what the agents wait for ---- */
 
-/* A server that waits for its disk cannot be demoted. */
+/*
+ * A stalled disk needs fencing and not a move, because a server that waits for
+ * its disk cannot be demoted.
+ */
 static void of_stall(const struct group *group)
 {
     const char *node = tree_get_text(group->stalled, "node");

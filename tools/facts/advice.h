@@ -17,7 +17,7 @@
 /* After diagnose_group. */
 void advice_add(const struct group *group);
 
-/* Both take that of a tree, if it has one. */
+/* Both take the advice of `tree`, if it has any. */
 void advice_extend(json_t *finding, const json_t *tree);
 void advice_print(const json_t *tree);
 

@@ -242,7 +242,10 @@ int cluster_find_resource(const json_t *cluster, const char *name,
         name);
 }
 
-/* Since that version, the new name wins over the old one. Earlier ones ignore it. */
+/*
+ * From this version of Pacemaker on, a property's new name wins over its old
+ * one. Earlier versions ignore the new name.
+ */
 static const char RENAMED_IN[] = "3.0.2";
 static const struct {
     const char *name, *old;
@@ -445,7 +448,10 @@ static int find_result(const json_t *resource, const char *node,
         RUN_ASK_MS, NULL);
 }
 
-/* Looks for a result other than "it runs", because a probe may have found it since the roles were read. */
+/*
+ * Looks for a result that says that the resource does not run. Any result would
+ * not do: a probe may have found it running since the roles were read.
+ */
 static int find_stop(const json_t *resource, const char *node)
 {
     return find_result(

@@ -65,7 +65,11 @@ static void take_sites(const struct view *view)
     sites_describe(&sites, group->resource, group->tree);
 }
 
-/* A primary that was started asynchronous waits for no standby until hotwarm restart has moved it. */
+/*
+ * Whether the primary must wait for standbys to count as redundant. For hotwarm
+ * restart it need not if synchronous replication is only pending: the primary
+ * was started asynchronous, and only that restart can change it.
+ */
 static bool needs_acks(const struct view *view)
 {
     const char *pending = tree_get_text(
@@ -199,7 +203,10 @@ static bool judge_data(const struct place *at)
     return tree_has(at->member, "rule");
 }
 
-/* Pacemaker sees no change meanwhile, and the primary's last report stays. */
+/*
+ * While hotwarm upgrade pauses the primary, Pacemaker sees no change, and the
+ * primary's last report still says that it serves.
+ */
 static bool is_upgrading(const struct view *view)
 {
     return view->record.ending &&
@@ -338,7 +345,11 @@ static void judge_standby(const struct place *at)
         defects_diagnose(at->member, pause);
     } else if (!at->view->promoted && health->state == HEALTH_WAITING &&
                health_is_current(health)) {
-        /* explain reports why Pacemaker promotes none. */
+        /*
+         * This standby is fit, and waits only because no node is promoted. It
+         * gets no rule here, because explain reports why Pacemaker promotes
+         * none.
+         */
         if (defect != NULL && is_held_back(at))
             defects_diagnose(at->member, defect);
     } else if (health->state == HEALTH_STALLED) {
@@ -364,8 +375,11 @@ static void judge_standby(const struct place *at)
     }
 }
 
-/* Pacemaker has no reason for a server that has ended between two actions, and cuts off that of an
- * action. */
+/*
+ * Adds the server's own last error to Pacemaker's failures. Pacemaker has no
+ * reason for a server that has ended between two actions, and cuts off the
+ * reason of an action.
+ */
 static void take_last_errors(const struct view *view)
 {
     TREE_EACH (member, view->group->tree, "members") {
@@ -517,8 +531,12 @@ static void judge_service(const struct place *primary)
     tree_flag(primary->view->group->tree, "serving", false);
 }
 
-/* A standby that cannot be queried may still acknowledge writes. Only the primary knows whether the
- * acknowledgements of one that streams arrive. */
+/*
+ * With sync_strict, the database does not serve while too few standbys can
+ * acknowledge. A standby that cannot be queried counts, because it may still
+ * acknowledge writes. But the primary's own report wins: only it knows whether
+ * the acknowledgements arrive.
+ */
 static void judge_strict(const struct place *primary)
 {
     const struct group *group = primary->view->group;
@@ -585,7 +603,7 @@ static void judge_redundancy(const struct place *primary)
                   reported[0] != '\0' ? "." : "");
 }
 
-/* Data that may lack writes come last. */
+/* Unverified data may lack writes, so they rank below all verified data. */
 static bool has_more(const struct record_node *node,
                      const struct record_node *best)
 {

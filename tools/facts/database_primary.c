@@ -28,7 +28,11 @@ static void take_successor(struct view *view)
                  successor, open ? "has taken" : "is taking", view->name);
 }
 
-/* Its report may be from before a reboot. */
+/*
+ * Whether the node reports as the primary, while Pacemaker has not probed it
+ * yet. That does not prove that it serves: the report may be from before a
+ * reboot.
+ */
 static bool is_unprobed_primary(const struct place *at)
 {
     const struct group *group = at->view->group;
@@ -40,7 +44,11 @@ static bool is_unprobed_primary(const struct place *at)
            cluster_is_unprobed(group->resource, at->node);
 }
 
-/* A successor has a lease, but may not have reported yet. In maintenance mode, no node reports. */
+/*
+ * Without a report of this term, the server still counts as open in two cases.
+ * A successor has a lease, but may not have reported yet. And in maintenance
+ * mode, no node reports.
+ */
 static bool is_open(const struct place *at)
 {
     const struct record *record = &at->view->record;
@@ -52,7 +60,10 @@ static bool is_open(const struct place *at)
            !cluster_is_managed_on(group->cluster, group->resource, at->node);
 }
 
-/* A demotion that has not reached the replica group leaves the record and the report as they were. */
+/*
+ * Asks Pacemaker, because a demotion that has not reached the replica group
+ * leaves the record and the report as they were.
+ */
 static bool is_demoted(const struct place *at)
 {
     const struct group *group = at->view->group;
@@ -112,8 +123,11 @@ static bool lists_lease(const struct view *view, const json_t *report,
     return lines_has_word(tree_get_text(report, list), view->name);
 }
 
-/* A primary that has no majority for its lease cannot store that either, so its replica is asked.
- * A survey waits for replicas that hang, and is not needed while this node sees renewals. */
+/*
+ * A primary that has no majority for its lease cannot store that fact in the
+ * group either, so its replica is asked by a survey. A survey waits for
+ * replicas that hang, so it is skipped while this node's replica sees renewals.
+ */
 void database_judge_lease(const struct place *primary, const char *run_dir)
 {
     const struct view *view = primary->view;

@@ -134,7 +134,10 @@ static void take_pending(json_t *member)
     if (*names == '\0')
         return;
     tree_flag(member, "pending_restart", true);
-    /* A member's defects may be read twice. */
+    /*
+     * A member's defects may be read twice, so do not append the same names
+     * again.
+     */
     if (strlen(settings) < strlen(names) ||
         strcmp(settings + strlen(settings) - strlen(names), names) != 0)
         tree_text(member, "pending_settings", "%s%s%s", settings,

@@ -126,8 +126,11 @@ static void of_failure(const struct place *at)
     const json_t *failure = tree_find(resource, "failures", "node", at->node);
     bool given_up = tree_get_flag(
         tree_find(resource, "fail_counts", "node", at->node), "given_up");
-    /* The supervisor leaves this reason behind. Pacemaker knows only of a death, or
-     * has cut off the end of a start's reason. */
+    /*
+     * The supervisor leaves "out of memory" in the node's attribute. Prefer
+     * that to Pacemaker's reason: Pacemaker knows only that the process died,
+     * or has cut off the end of a start's reason.
+     */
     bool memory =
         failure != NULL && strstr(at->why, LINK_OUT_OF_MEMORY) == at->why &&
         (!tree_is(failure, "task", "start") ||

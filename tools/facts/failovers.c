@@ -188,7 +188,11 @@ static bool is_restart(const struct reading *reading, size_t place,
     return false;
 }
 
-/* A lost node ran on after its last monitor, until one detection time before Corosync missed it. */
+/*
+ * A failover is dated by the primary's last monitor, but a lost node served on
+ * after that: until one detection time before Corosync missed it. Returns how
+ * long that was.
+ */
 static uint64_t time_still_served_ms(const struct reading *reading,
                                      const struct event *event)
 {
@@ -233,7 +237,11 @@ struct lead {
     uint64_t stopped_ms, noticed_ms;
 };
 
-/* That date is late if the demotion was, or if the voters were away. */
+/*
+ * A failover's date is too late if the old primary had stopped serving well
+ * before its demotion, as when the voters were away. Its EVENT_CLOSED tells
+ * since when.
+ */
 static struct lead find_lead(const struct reading *reading, size_t place,
                              const struct event *failover)
 {
@@ -279,7 +287,10 @@ static void add_database_failover(const struct reading *reading, size_t place,
                   {"gap_ms", "promoted", "hotwarm"}};
     uint64_t served_ms = time_still_served_ms(reading, event), reached_ms = 0;
     bool restart = is_restart(reading, place, event);
-    /* Perhaps no node was running, and what Pacemaker saw later tells nothing about the loss. */
+    /*
+     * After such an outage, perhaps no node was running at all. What Pacemaker
+     * saw later then tells nothing about the loss, so its phases are left out.
+     */
     bool outage = restart && !has(event, "demoted_ms");
 
     if (restart && strcmp(cause, "planned") == 0)
@@ -444,7 +455,11 @@ json_t *failovers_read(const struct group *group, const struct call *call)
     json_t *history = failovers_of_lines(
         group->cluster, tree_get_text(group->resource, "name"), &lines);
     buf_free(&lines);
-    /* Alerts may be older than the agents' events, and tell of no failover. */
+    /*
+     * A database's history begins with its agents' first event. Alerts may be
+     * older, but record no failovers, so that time would wrongly look free of
+     * them.
+     */
     if (since_ms != 0)
         tree_number(history, "since_ms", since_ms);
     else if (cluster_is_database(group->resource))

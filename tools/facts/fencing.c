@@ -36,7 +36,10 @@ bool fencing_by_watchdog(const json_t *cluster)
 bool fencing_has_device(const json_t *cluster)
 {
     TREE_EACH (device, cluster, "fence_devices") {
-        /* That one only chooses the nodes for which the watchdog counts. */
+        /*
+         * fence_watchdog is no real device: it only chooses the nodes for which
+         * the watchdog counts.
+         */
         if (!tree_is(device, "type", "fence_watchdog"))
             return true;
     }

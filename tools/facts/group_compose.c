@@ -194,7 +194,10 @@ static void add_member(const struct group *group, const json_t *node,
     tree_flag(member, "voter", lists(best, "voters", id));
     if (tree_is(best, "role", "leader"))
         add_lag(member, report, best);
-    /* A daemon without surveys has asked nobody. */
+    /*
+     * An older daemon without surveys has asked no other replica, so a missing
+     * report does not mean that one is silent.
+     */
     if (report != NULL || !tree_has(best, "heard_ms"))
         return;
     tree_flag(member, "sound", false);
@@ -223,7 +226,11 @@ static void add_votes(const struct group *group, const json_t *best)
             cluster_node_name(group->cluster, tree_get_number(best, "node")));
 }
 
-/* Pacemaker does not know who votes; but a promoted replica that takes no writes reports why. */
+/*
+ * Without reports of the replicas, the voters are unknown. But a promoted
+ * replica that takes no writes reports why to Pacemaker, so one without a
+ * reason has a majority.
+ */
 static bool has_majority(const struct group *group, const json_t *best)
 {
     size_t votes = tree_count(group->tree, "members", "sound");

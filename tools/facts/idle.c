@@ -6,7 +6,10 @@
 #include "lib/ocf.h"
 #include "tools/facts/run.h"
 
-/* The controller can be idle for a moment between two transitions. */
+/*
+ * The controller can be idle for a moment between two transitions, so it must
+ * be found idle several times in a row.
+ */
 enum { ROUND_MS = 5000, IDLE_ROUNDS = 3 };
 
 /* Some versions of crmadmin print to standard error. */

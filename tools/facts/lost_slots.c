@@ -35,7 +35,10 @@ static redisReply *ask(const json_t *resource, const char *run_dir,
     return NULL;
 }
 
-/* PostgreSQL allows no other. Names become part of a command. */
+/*
+ * A name becomes part of a printed command, so only those that PostgreSQL
+ * allows for a slot are accepted.
+ */
 static bool is_name(const char *text, size_t len)
 {
     return len > 0 && len <= NAME_MOST &&

@@ -20,6 +20,6 @@ const char *pcs_location_score(bool ban)
 {
     if (is_at_least("0.12"))
         return ban ? "score=-INFINITY" : "score=0";
-    /* It would take a negative score for an option. */
+    /* Without "--", pcs would take a negative score for an option. */
     return ban ? "-- -INFINITY" : "0";
 }

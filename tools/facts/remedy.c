@@ -25,7 +25,9 @@ static const struct remedy {
     {NULL, "Disk quota exceeded", FULL_DISK},
 
     {"pgsql", COPY_ATTEMPTS_OUTRUN, KEEP_WAL},
-    /* A standby site uses no slot. */
+    /*
+     * A standby site uses no slot, so max_slot_wal_keep_size would not help it.
+     */
     {"pgsql", SITE_NODE ": ERROR:  requested WAL segment",
      " To avoid the next copy, raise wal_keep_size on every node of both "
      "sites, so that it covers the longest cut."},

@@ -237,7 +237,10 @@ bool reports_has_address(const struct group *group, const json_t *member,
 
 /* ---- members ---- */
 
-/* A lag of 0 was measured before replication ended. */
+/*
+ * For a member that does not stream, a lag of 0 is left out: it was measured
+ * before replication ended.
+ */
 static void set_figure(json_t *member, const char *key, int64_t lag)
 {
     if (member != NULL &&
@@ -289,7 +292,10 @@ void reports_print_kept(const json_t *tree)
     }
 }
 
-/* On a standby, it would otherwise show only after a failover. */
+/*
+ * Reports a broken link on any member. On a standby, the fault would otherwise
+ * show only after a failover.
+ */
 static void take_link_failure(const struct group *group, json_t *member)
 {
     const json_t *texts =
@@ -337,7 +343,10 @@ static void take_details(const struct group *group, json_t *member,
                                   next_line(&rest, "retained", value);)
         retained_take(group->tree, value);
     while (next_line(&text, "lag", value)) {
-        /* What an earlier primary measured is out of date. */
+        /*
+         * Take the primary's figures about other nodes, and a standby's about
+         * itself. What a former primary measured of others is out of date.
+         */
         if (sscanf(value, "%1023s %" SCNd64 " %" SCNd64 " %" SCNd64, node,
                    &bytes, &transactions, &ms) == 4 &&
             tree_is(member, "node", node) !=
@@ -403,7 +412,7 @@ void reports_take(const struct group *group, const redisReply *reply)
 
 /* ---- newer details ---- */
 
-/* A monitor that finds no settings reads them. */
+/* Removing the settings makes each node's next monitor read them again. */
 static void drop_settings(const struct group *group, const char *run_dir)
 {
     json_t *command = json_pack("[s]", "DEL");

@@ -131,7 +131,10 @@ static void read_watchdog(const char *root, json_t *settings)
     snprintf(path, sizeof path, "/sys/class/watchdog/%s/identity", name);
     tree_flag(settings, "softdog",
               find_line(root, path, "Software Watchdog", word));
-    /* A part of the kernel itself has no such file. */
+    /*
+     * A softdog that is built into the kernel has no file `initstate`, and
+     * needs no loading.
+     */
     if (!tree_get_flag(settings, "softdog") ||
         !exists(root, "/sys/module/softdog/initstate") ||
         has_match(root, UNIT_FILES,

@@ -20,7 +20,10 @@ enum { CALL_MS = 10000 };
 
 /* ---- the reports ---- */
 
-/* Each monitor of the promoted node calls the other site. */
+/*
+ * For how long a report is recent. Each monitor of the promoted node calls the
+ * other site, so that follows from the monitor's interval.
+ */
 static uint64_t recent_ms(const json_t *resource)
 {
     char *unit;
@@ -47,7 +50,10 @@ static bool is_standby(enum site_role role)
     return role == SITE_STANDBY || role == SITE_TAKING || role == SITE_TRYING;
 }
 
-/* A relay's node answers with its last report, also if no monitor renews that. */
+/*
+ * A relay's node keeps answering with its last report even if no monitor renews
+ * it, so a recent answer can hold an old report.
+ */
 static bool is_overdue(const struct site_report *other)
 {
     return is_standby(other->role) && age_ms(other) >= other->lasts_ms;
@@ -162,7 +168,10 @@ void sites_describe(const struct sites *sites, const json_t *resource,
          follows = sites->trouble[0] == '\0';
     const struct site_lag *lag =
         is_standby(role) ? &sites->own.lag : &sites->other.lag;
-    /* A lag of 0 may have been measured before replication ended. */
+    /*
+     * Unless the standby site follows, a lag of 0 is not shown: it may have
+     * been measured before replication ended.
+     */
     const int least =
         follows                                                         ? 0
         : sites->heard && sites->reported && !is_overdue(&sites->other) ? 1
