@@ -7,7 +7,10 @@
 #include "lib/now.h"
 #include "tools/metrics/sandbox.h"
 
-/* The library's own limit leaves room for those that were ended, and are not closed yet. */
+/*
+ * The library's own limit is higher, to leave room for connections that were
+ * dismissed, but are not closed yet.
+ */
 enum { LIBRARY_CONNECTIONS = 2 * HTTP_CONNECTIONS };
 
 struct visitor {
@@ -102,8 +105,11 @@ static void run_loop(struct MHD_Daemon *server, struct http *http)
     for (uint64_t now = now_ms();
          waits[0].revents == 0 && MHD_run(server) == MHD_YES; now = now_ms()) {
         dismiss_late(http, now);
-        /* At its limit the library stops listening, and begins again only in the
-         * run after the one that closed connections: so there always is a next one. */
+        /*
+         * At its limit the library stops listening, and begins again only in
+         * the run after the one that closed connections. So the wait is
+         * bounded, and such a run always comes.
+         */
         MHD_UNSIGNED_LONG_LONG wait_ms = 0;
         if (MHD_get_timeout(server, &wait_ms) == MHD_NO || wait_ms > 1000)
             wait_ms = 1000;
