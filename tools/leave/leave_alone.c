@@ -126,7 +126,11 @@ static void name_loss(const struct leave_plan *plan, const json_t *answer)
         findings_add(plan->result, LEAVE_UNSAVED, self);
 }
 
-/* With a mistyped name, or without its paths, the agent finds the data of another resource. */
+/*
+ * With a mistyped name, or without its path parameters, the agent may find the
+ * data of another resource. This refuses if one of Pacemaker's resources has
+ * the same data directory.
+ */
 static void find_rivals(const struct leave_plan *plan, const json_t *answer)
 {
     TREE_EACH (other, plan->cluster, "resources") {

@@ -177,7 +177,10 @@ static void pin_colocated(struct cib *cib, xmlNode *colocation)
     pin(cib, colocation, get(colocation, "rsc"), get(colocation, "rsc-role"));
 }
 
-/* Without `follows`, each instance would have the address. */
+/*
+ * Without `follows`, each instance of the clone would have the address, so the
+ * clone is limited to one instance and pinned.
+ */
 static void pin_follower(struct cib *cib, xmlNode *clone)
 {
     const char *id = get(clone, "id");

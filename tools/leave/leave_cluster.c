@@ -228,7 +228,10 @@ static int change_cib(const struct leave *leave, enum leave_cib_change change,
         leave->resource, tree_get_text(leave->result, "account"), change, text);
 }
 
-/* Before it, the actions end that know nothing of the order. */
+/*
+ * Has Pacemaker probe the resource. It first waits until Pacemaker is idle, so
+ * that the actions which know nothing of the order have ended.
+ */
 static int probe(const struct leave *leave)
 {
     const uint64_t wait_ms = leave->plan->timeout_s * 1000;
@@ -298,7 +301,11 @@ static int await_stop(const struct leave *leave)
     return COMMAND_GOOD;
 }
 
-/* A new resource of this name must not find the record. A repetition still needs the answers. */
+/*
+ * Deletes the database's keys, so that a new resource of this name does not
+ * find the record. `answers` says whether the nodes' answers go too. A repeated
+ * command needs them until the resource is deleted.
+ */
 static int delete_keys(struct leave *leave, bool answers)
 {
     const struct redisReply *reply =
@@ -338,7 +345,7 @@ static int delete_resource(struct leave *leave)
     if (code != COMMAND_GOOD)
         return code;
     delete_keys(leave, true);
-    /* The address restarts. */
+    /* Wait for Pacemaker, which restarts the address after this change. */
     idle_await(leave->plan->timeout_s * 1000, NULL);
     return COMMAND_GOOD;
 }
@@ -407,7 +414,10 @@ static int plan_and_run(struct leave *leave)
     return code;
 }
 
-/* The plan explains a replica group that does not answer. */
+/*
+ * The result of order_open is ignored: if the replica group does not answer,
+ * the plan tells the user so.
+ */
 int leave_cluster(const struct leave_plan *plan, const json_t *resource)
 {
     struct leave leave = {
