@@ -16,7 +16,10 @@ struct search {
     const char *run_dir;
 };
 
-/* The last report of a lost node outlives it. */
+/*
+ * The last health that a lost node reported stays in the replica group for a
+ * while, so the silence of the node's replica is what shows the loss.
+ */
 static bool is_lost(const struct group *holder, const char *node)
 {
     const json_t *replica = tree_find(holder->tree, "members", "node", node);
@@ -59,7 +62,11 @@ static enum backing find_backing(const struct group *holder, const char *node,
     return backing;
 }
 
-/* After the loss of any node, Corosync delivers no reports for seconds, but a lease is still renewed. */
+/*
+ * After the loss of any node, Corosync delivers no reports for seconds, and a
+ * healthy primary would look lost. A lease that it still renews shows that it
+ * is not.
+ */
 static bool renews_lease(const struct group *holder,
                          const struct record *record, const char *node,
                          const char *lease)
@@ -68,7 +75,10 @@ static bool renews_lease(const struct group *holder,
            find_backing(holder, node, lease) == BACKS_NODE;
 }
 
-/* A successor has the lease before the record names it. */
+/*
+ * A successor has the lease before the record names it, so the record alone
+ * would still show the former primary.
+ */
 static bool has_lost_lease(const struct group *holder, const char *node,
                            const char *lease)
 {
