@@ -45,7 +45,10 @@ struct job {
     uint64_t beat_ms, until_ms;
 };
 
-/* A late ticket must not replace a step's answer. */
+/*
+ * A ticket is stored only if there is no answer yet. Otherwise a late ticket
+ * would replace the answer of a step.
+ */
 static bool answer(struct job *job, const char *const *texts)
 {
     struct order_message message = {0};
@@ -98,7 +101,11 @@ static bool keep_waiting(struct job *job, const char *text)
     return ocf_now_ms() < job->until_ms;
 }
 
-/* The agent inherits the lock, in case this process is killed. The file has the last step's HOLDER. */
+/*
+ * Runs one step at a time on this node. The agent inherits the lock, so the
+ * next step waits for it even if this process is killed. The lock file has the
+ * HOLDER of the last step.
+ */
 static void await_turn(struct job *job, const char *holder)
 {
     char path[PATH_MAX], last[2 * ORDER_ID_BYTES] = "";
@@ -115,7 +122,10 @@ static void await_turn(struct job *job, const char *holder)
     }
     record_store_key(job->busy, ORDER_BUSY_KEY, job->store.resource,
                      getenv("OCF_RESKEY_CRM_meta_on_node"));
-    /* In this order, so that the next holder sees the mark, or this step sees that holder. */
+    /*
+     * The step marks itself busy first and reads the holder second. Then either
+     * the next holder sees the mark, or this step sees that holder.
+     */
     while (!mark_busy(job) ||
            GROUP_ASK(&job->store, "GET",
                      GROUP_KEY(&job->store, ORDER_HOLDER_KEY, NULL)) == NULL) {

@@ -123,7 +123,10 @@ static int report_overtaken(const struct order *order)
         order->name);
 }
 
-/* An earlier command may also have changed the parameters, as leave does. */
+/*
+ * Waits for the steps of an earlier command. That command may also have changed
+ * the parameters, as leave does, and this one would go on with the old ones.
+ */
 static int await_earlier(struct order *order)
 {
     const char *pattern = GROUP_KEY(&order->store, ORDER_BUSY_KEY, "*");
@@ -179,7 +182,11 @@ int order_hold(struct order *order)
 
 /* ---- the notes ---- */
 
-/* The hold may end meanwhile, and an attempt without a reply may have succeeded. */
+/*
+ * Replaces the order only if nobody else has changed it, because this command's
+ * hold may end meanwhile. Finding the new text there counts as success: an
+ * attempt without a reply may have stored it.
+ */
 static int store(struct order *order, const char *text)
 {
     const char *key = KEY(order, ORDER_KEY), *now;
@@ -452,7 +459,11 @@ int order_step(struct order *order, const char *nodes, const char *const *words)
 
 /* ---- open and close ---- */
 
-/* With other parameters than Pacemaker's, a step could work on other data. */
+/*
+ * Finds parameters in forms that the tool cannot read as Pacemaker does. A step
+ * would get other parameters than Pacemaker's actions, and could work on other
+ * data.
+ */
 static const char UNUSUAL[] =
     "[instance_attributes[rule or .//@id-ref or nvpair/@value='lrm://' or "
     "nvpair/@name=preceding-sibling::instance_attributes/nvpair/@name] or "

@@ -30,8 +30,12 @@ const char *order_wire_next(struct order_message *message)
     return text;
 }
 
-/* Not cluster_secret, which the servers' users and backups have. As HMAC's key, a long
- * secret would be replaced by its checksum, which people may print. */
+/*
+ * The key comes from Corosync's key, not from cluster_secret, which the
+ * servers' users and backups have. Corosync's key is the message of the HMAC,
+ * not its key, because HMAC replaces a long key by its checksum, which people
+ * may print.
+ */
 static bool derive_key(uint8_t key[KEY_BYTES])
 {
     static const uint8_t purpose[] = "hotwarm.order.1";
