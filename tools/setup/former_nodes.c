@@ -8,7 +8,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Pacemaker's header has code that converts as ours may not. */
+/*
+ * Pacemaker's header has inline code with conversions that our warnings forbid.
+ */
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wconversion"
 #pragma GCC diagnostic ignored "-Wsign-conversion"
@@ -32,7 +34,10 @@
 
 enum { PAUSE_MS = 100 };
 
-/* The controller answers the second request after it has passed the first on to all nodes. */
+/*
+ * The second request only serves to wait: the controller answers it after it
+ * has passed the purge on to all nodes.
+ */
 static bool send_purge(const char *name)
 {
     void *library = dlopen(HOTWARM_CIB_LIBRARY, RTLD_NOW);
@@ -112,7 +117,10 @@ int former_nodes_forget(const json_t *cluster)
         const uint64_t id =
             (uint64_t)json_integer_value(json_object_iter_value(at));
 
-        /* It has joined since `cluster` was read, and may need fencing. */
+        /*
+         * Corosync lists this node, so it has joined since `cluster` was read.
+         * It may need fencing, and must not be purged.
+         */
         if (id != 0 &&
             *corosync_address(json_object_get(cluster, "corosync"), id) != '\0')
             continue;

@@ -384,7 +384,11 @@ static bool is_addition(const struct plan *plan, const json_t *database,
             (strcmp(key, "failover") == 0 && !fast_is_set(database)));
 }
 
-/* A balancer would get the role of another database, and the lease's filter would block that port. */
+/*
+ * Refuses an http_port that another resource uses. A balancer would get the
+ * role of the other database, and the lease's filter would block that
+ * database's port.
+ */
 static void check_http_port(const struct plan *plan)
 {
     const char *port = tree_get_text(plan->wish->parameters, "http_port"), *key;
@@ -607,7 +611,10 @@ static void plan_balancers(const struct plan *plan)
     }
 }
 
-/* No constraint ties it to the database, so its clients stay connected while a server restarts. */
+/*
+ * No constraint ties the pooler to the database, so that the pooler's clients
+ * stay connected while a server restarts.
+ */
 static void plan_pooler(const struct plan *plan)
 {
     const json_t *pooler = pooler_find(plan->cluster, plan->database);

@@ -33,7 +33,10 @@ static unsigned installed_minor(void)
 
 /* ---- the plan ---- */
 
-/* One that constraints place would arrive after the poolers are resumed. */
+/*
+ * Finds only an address that follows the primary by itself. One that
+ * constraints place would arrive after the poolers are resumed.
+ */
 static const char *find_address(const struct setup_wish *wish,
                                 const json_t *cluster, const json_t *database)
 {

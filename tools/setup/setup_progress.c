@@ -244,7 +244,10 @@ static void look_at(const struct watch *watch, json_t *cluster, const char *key,
     group_free(&group);
 }
 
-/* The database serves without it. Its files come with the next monitor of each server. */
+/*
+ * The database serves without the pooler, which may be ready later: its files
+ * come with the next monitor of each server.
+ */
 static void look_at_pooler(const struct watch *watch, json_t *cluster,
                            struct view *view)
 {
@@ -336,7 +339,10 @@ int setup_progress_watch(json_t *result, const struct call *call,
                    now_ms - unstuck_ms >= PERSISTS_MS) {
             break;
         } else {
-            /* On a slow node, the servers need the processor more. */
+            /*
+             * The slower a look was, the longer the pause: on a slow node, the
+             * servers need the processor more than this command does.
+             */
             sleep(1 + (unsigned)((now_ms - looked_ms) / 1000));
         }
     }
