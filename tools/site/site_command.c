@@ -96,7 +96,10 @@ static bool look(struct run *run)
 
 /* ---- the change ---- */
 
-/* People take their time to confirm. The other site may have returned meanwhile. */
+/*
+ * Whether the sites are still as the plan showed them. People take their time
+ * to confirm, and the other site may have returned meanwhile.
+ */
 static bool is_as_shown(const struct sites *now, const struct sites *shown)
 {
     return now->own.role == shown->own.role &&
@@ -137,7 +140,10 @@ static int write_order(struct run *run)
 
 /* ---- watching ---- */
 
-/* The link may stay cut until after a drill. */
+/*
+ * While the other site does not answer, a discard only closes this site and
+ * does not wait for more, because the link may stay cut until after a drill.
+ */
 static bool only_closes(const struct run *run)
 {
     return run->plan.order == SITE_ORDER_DISCARD &&
@@ -256,7 +262,11 @@ static bool is_rejoining(const struct run *run)
     return found;
 }
 
-/* Any node may have the most. `before` tells what they had kept earlier. */
+/*
+ * Waits until all nodes have rejoined, because any of them may have set aside
+ * the most writes. `before` tells what they had kept earlier, which is not
+ * reported again.
+ */
 static void show_kept(const struct run *run, const json_t *before)
 {
     while (is_rejoining(run) && ocf_now_ms() < run->until_ms)
@@ -411,7 +421,10 @@ static void check_primary(const struct run *run)
     group_free(&group);
 }
 
-/* A standby gets the first WAL of a trial before it restarts without its archiver. */
+/*
+ * Refuses archive_mode=always. A standby gets the first WAL of a trial before
+ * it restarts without its archiver, and would put that WAL into the archive.
+ */
 static void check_nodes(struct run *run)
 {
     struct record_store_conn *store = &run->store;

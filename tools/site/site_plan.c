@@ -39,7 +39,10 @@ static const char *const choices[SITE_ROLES] = {
     [SITE_DEPOSED] =
         "has been replaced as the active site; it allows follow and promote"};
 
-/* Rounds down, because what is lost must be newer. The sites may be in different time zones. */
+/*
+ * Rounds down, so that whatever is lost is newer than the printed time. The
+ * time zone is printed too, because the sites may be in different ones.
+ */
 static const char *add_time(json_t *result, const char *key, int64_t ms)
 {
     time_t seconds = ms / 1000;
@@ -104,7 +107,10 @@ static void check_promote(const struct site_plan *plan, json_t *result)
         findings_add(result, SITES_TRIAL_KEPT, name);
     else if (trial)
         findings_add(result, SITES_TRIAL_RUNS, name, name);
-    /* Commits also arrive between two reports. */
+    /*
+     * A commit that arrived after the other site's last report also counts as
+     * contact.
+     */
     int64_t contact_ms = (int64_t)sites->other.at_ms;
     if (standby && sites->own.lag.commit_ms > contact_ms)
         contact_ms = sites->own.lag.commit_ms;

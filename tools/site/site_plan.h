@@ -14,7 +14,7 @@ struct site_plan {
     const struct group *group;
     enum site_order order;
     bool accepts_lag, keeps_trial;
-    const json_t *call; /* the last of sites_call */
+    const json_t *call; /* the result of sites_best_call */
     struct record record;
     struct sites sites;
 };
