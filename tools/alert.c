@@ -42,8 +42,11 @@ static bool of_resource(struct event *event)
     bool good = is("rc", alert_value("target_rc")) && is("status", "0");
     bool degraded = is("status", "0") && (is("rc", "190") || is("rc", "191"));
 
-    /* A probe has no wrong answer. Pacemaker cancels a monitor (status 1) before each change of
-     * the role, and each stop. */
+    /*
+     * Probes are left out, because "not running" is no failure there. So is a
+     * cancelled monitor (status 1): Pacemaker cancels one before each change of
+     * the role, and before each stop.
+     */
     if (is("task", "notify") || is("status", "1") ||
         (is("task", "monitor") && (good || is("interval", "0"))))
         return false;
