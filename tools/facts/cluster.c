@@ -262,12 +262,11 @@ const char *cluster_property_name(const json_t *cluster, const char *name)
 
         if (strcmp(name, renamed[i].name) != 0)
             continue;
-        if (tree_has(properties, name) != tree_has(properties, old))
-            return tree_has(properties, name) ? name : old;
-        return (version[0] == '\0' ? tree_has(properties, name)
-                                   : strverscmp(version, RENAMED_IN) >= 0)
-                   ? name
-                   : old;
+        if (version[0] != '\0' && strverscmp(version, RENAMED_IN) < 0)
+            return old;
+        if (tree_has(properties, name))
+            return name;
+        return version[0] == '\0' || tree_has(properties, old) ? old : name;
     }
     return name;
 }
