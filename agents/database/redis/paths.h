@@ -19,6 +19,7 @@
  *
  *   In the resource's run-time directory (program_dir), so at most until a reboot:
  *   password             account   that of hotwarm-agent, if Corosync has no key; always
+ *   password.derived     account   that password, after the ID of the key from which it comes; until that changes
  *   renames              start     the running server's rename-command lines; renewed by a start
  *   endpoint             endpoint  its port and TLS settings; renewed by a start, and each minute
  *   loading              start     empty; until the server has loaded its data
