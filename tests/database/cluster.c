@@ -282,8 +282,10 @@ static void publish(struct machine *node)
     struct fitness_verdict verdict = {.withholds = false};
 
     if (node->job == JOB_RELEASE || node->job == JOB_VACATE ||
-        ((node->job == JOB_NOTIFY || node->job == JOB_STEP) &&
-         node->failover.out.state == HEALTH_UNKNOWN))
+        (node->job == JOB_NOTIFY &&
+         node->failover.out.state == HEALTH_UNKNOWN) ||
+        (node->job == JOB_STEP &&
+         !failover_step_has_news(&node->failover, node->result)))
         return;
     if (node->job == JOB_STOP) {
         write_health(node, node->server->name, NULL);
@@ -422,7 +424,7 @@ static bool is_free(const struct machine *node)
 
 static void choose(struct machine *node)
 {
-    if (!is_free(node) || !node->offers || node->unwanted)
+    if (!is_free(node) || !node->offers || node->unwanted || cluster.forbids)
         return;
     /* Not while a start is pending. */
     for (unsigned i = 0; i < servers_count; i++) {
@@ -777,7 +779,7 @@ void cluster_reset(uint64_t seed)
     servers_reset(2 + model_chance(NODES - 1), model_chance(3));
     residents_reset();
     cluster.chosen = NULL;
-    cluster.fast = cluster.fencing = false;
+    cluster.fast = cluster.fencing = cluster.forbids = false;
     cluster.faults = cluster.group_is_away = false;
     cluster.marks = seed % 4 == 0;
     cluster.forgets = seed % 5 == 1;
@@ -806,6 +808,7 @@ void cluster_end_faults(void)
     cluster.policy.nofailover = cluster.policy.nosync = cluster.policy.leaving =
         NULL;
     cluster.faults = cluster.group_is_away = cluster.fencing = false;
+    cluster.forbids = false;
     for (unsigned i = 0; i < servers_count; i++) {
         servers[i].up = true;
         servers[i].busy = nodes[i].unwanted = false;

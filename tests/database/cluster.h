@@ -75,6 +75,7 @@ struct cluster {
     bool fast; /* the resident processes run */
     bool
         fencing; /* Pacemaker waits for the fence device, and promotes nobody */
+    bool forbids; /* its configuration allows no promotion */
     bool forgets; /* faults also make Pacemaker forget a role */
     bool marks;   /* faults also change marks, and announce stops */
     char question[DECISION_WHY_BYTES]; /* what a promoted node asks of people */

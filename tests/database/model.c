@@ -15,6 +15,7 @@
 #include "tests/database/cluster.h"
 #include "tests/database/delays.h"
 #include "tests/database/half_faults.h"
+#include "tests/database/residents.h"
 #include "tests/database/rules.h"
 
 enum { STEPS = 3000 };
@@ -237,6 +238,41 @@ static const char *play_half_fault(void)
                : "not all is well after a stall";
 }
 
+static bool has_resigned(void)
+{
+    const int successor = servers_find(cluster.record.primary);
+
+    return !servers[successor].open &&
+           !residents_has_role(&cluster.nodes[successor]);
+}
+
+/* While a successor serves, the administrator forbids every promotion. Pacemaker demotes nobody, because it has not
+ * promoted that node. Then faults strike, and the ban comes and goes. */
+static const char *forbid_successor(void)
+{
+    for (unsigned i = 0; i < servers_count; i++)
+        cluster.nodes[i].defects = (struct health_defects){.unserving = false};
+    if (!cluster_becomes_well() || !cluster_await(is_leased))
+        return "the primary gets no lease";
+    cluster.fencing = true;
+    cluster_cut_power(cluster_promoted());
+    if (!cluster_await(is_ahead))
+        return "no standby goes ahead";
+    cluster.faults = model_chance(2) == 0;
+    cluster.forbids = true;
+    if (!cluster.faults && !cluster_await(has_resigned))
+        return "a successor serves although no node may be promoted";
+    for (int i = 0; i < 5 && cluster.faults; i++) {
+        cluster_steps(STEPS / 10);
+        cluster.forbids = model_chance(2) == 0;
+        cluster_fault();
+    }
+    cluster_end_faults();
+    return becomes_well_with_people()
+               ? NULL
+               : "not all is well after promotions were forbidden";
+}
+
 static const char *play_fast(void)
 {
     const char *broken = servers_count > 2 ? go_ahead() : NULL;
@@ -250,7 +286,7 @@ static const char *play_fast(void)
             broken = "not all is well after false alarms";
         cluster_steps(STEPS / 4);
     }
-    return broken;
+    return broken == NULL && servers_count > 2 ? forbid_successor() : broken;
 }
 
 static const char *play(uint64_t seed)

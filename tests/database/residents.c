@@ -25,6 +25,7 @@ static struct resident {
     enum { NO_STEP, STEP_BEGINS, STEP_AWAITS_TURN, STEP_HAS_TURN } step;
     struct failover_lease lease;
     struct record record;         /* as last announced */
+    struct record before;         /* as the step has read it before its turn */
     struct simulation simulation; /* what Pacemaker would answer */
     bool has_role, interrupted;
     bool prepares,
@@ -134,7 +135,8 @@ static void start_step(struct resident *resident, uint64_t facts)
                                 .backed = (facts & STEP_BACKED) != 0,
                                 .guarded = (facts & STEP_GUARDED) != 0,
                                 .closed = (facts & STEP_CLOSED) != 0,
-                                .vacant = (facts & STEP_VACANT) != 0};
+                                .vacant = (facts & STEP_VACANT) != 0,
+                                .forbidden = (facts & STEP_UNWANTED) != 0};
 }
 
 static void perform(const struct machine *node, struct resident_effect effect,
@@ -174,6 +176,10 @@ static void perform(const struct machine *node, struct resident_effect effect,
     case RESIDENT_START_ASSESSMENT:
         answer->kind = RESIDENT_ON_ASSESSMENT;
         answer->simulation = &resident->simulation;
+        resident->simulation.term =
+            record_is_primary(&cluster.record, node->server->name)
+                ? cluster.record.term
+                : 0;
         break;
     case RESIDENT_INTERRUPT_STEP:
         resident->interrupted = true;
@@ -246,6 +252,8 @@ static void give_early_order(const struct machine *node)
     struct failover_lease *lease = &resident_of(node)->lease;
     enum failover_order order = failover_order(&failover, record, lease);
 
+    resident_of(node)->before =
+        reaches_group(node) ? *record : (struct record){.term = 0};
     if (reaches_group(node) &&
         failover_urgent_order(&failover, record, lease,
                               lease->guarded && node->stalled, &order))
@@ -286,12 +294,15 @@ static void announce_changes(const struct machine *node)
 {
     struct resident *resident = resident_of(node);
     bool managed = !model_is_unlucky(50);
-    int rank = managed && !node->unwanted ? 0 : -1;
+    int rank = managed && !node->unwanted && !cluster.forbids ? 0 : -1;
 
     if (managed != resident->simulation.managed ||
-        rank != resident->simulation.rank) {
-        resident->simulation = (struct simulation){
-            .managed = managed, .promotes = true, .rank = rank};
+        rank != resident->simulation.rank ||
+        cluster.forbids != resident->simulation.forbids) {
+        resident->simulation = (struct simulation){.managed = managed,
+                                                   .promotes = !cluster.forbids,
+                                                   .forbids = cluster.forbids,
+                                                   .rank = rank};
         tell(node, RESIDENT_ON_CIB);
     }
     /* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison,cert-*): padding only adds a step */
@@ -390,6 +401,12 @@ static void assume_role(void *context)
     model_others();
 }
 
+static void resign(void *context)
+{
+    resident_of(context)->has_role = false;
+    model_others();
+}
+
 static void prepare(void *context)
 {
     resident_of(context)->prepares = true;
@@ -441,13 +458,15 @@ enum failover_result residents_step(struct machine *node)
     resident->lease.is_stalled = is_stalled;
     resident->lease.take = take_again;
     resident->lease.assume_role = assume_role;
+    resident->lease.resign = resign;
     resident->lease.prepare = prepare;
     resident->lease.is_prepared = is_prepared;
     resident->lease.watch = watch;
     resident->lease.pause = pause_for_others;
     resident->lease.linger = linger;
     resident->lease.context = node;
-    return failover_step(&node->failover, node->promoted, &resident->lease);
+    return failover_step(&node->failover, node->promoted, &resident->lease,
+                         &resident->before);
 }
 
 bool residents_has_role(const struct machine *node)
@@ -474,20 +493,20 @@ void residents_note_role(const struct machine *node)
 void residents_obey(struct machine *node)
 {
     const struct failover *failover = &node->failover;
-    struct step_order order = {.again = true};
+    const struct resident *resident = resident_of(node);
+    const struct failover_sequel sequel =
+        failover_step_sequel(failover, &resident->before, node->result);
+    struct step_order order = {.again = true,
+                               .followed = sequel.followed,
+                               .applying = sequel.applying};
     struct record record;
 
-    if (failover->store->read(node, &record) == 0)
-        order = (struct step_order){
-            .order =
-                failover_order(failover, &record, &resident_of(node)->lease),
-            .final = true,
-            .again = node->result == FAILOVER_UNKNOWN ||
-                     failover->out.followed ||
-                     (node->result != FAILOVER_DONE &&
-                      (failover->mode.goes_ahead || record.ending)),
-            .followed = failover->out.followed && node->result != FAILOVER_BUSY,
-            .term = record.term};
+    if (sequel.concluded && failover->store->read(node, &record) == 0) {
+        order.order = failover_order(failover, &record, &resident->lease);
+        order.term = record.term;
+        order.again = sequel.again;
+        order.final = true;
+    }
     model_others();
     say(node, order);
     end_step(node);

@@ -50,7 +50,7 @@ struct step {
     const char *guard_trouble;
     uint64_t others_until_ms, linger_until_ms;
     struct ctl *control;
-    bool took_lease;
+    bool took_lease, resigned;
     bool prepares, has_waited; /* for its filter */
     bool relieves;             /* a primary that has stalled */
 };
@@ -166,6 +166,17 @@ static void assume_role(void *context)
     const struct step *step = context;
 
     role_tell(step->action.ocf, ROLE_RESERVED);
+}
+
+static void resign(void *context)
+{
+    struct step *step = context;
+
+    step->resigned = true;
+    incident_note_closing(
+        step->action.ocf,
+        "Pacemaker's configuration allows no node to be promoted");
+    role_tell(step->action.ocf, ROLE_LOST);
 }
 
 /* A primary waits for its successor's whole lease. */
@@ -392,11 +403,13 @@ static void begin(struct step *step, struct ocf *ocf)
         .guarded = (step->facts & STEP_GUARDED) != 0,
         .closed = (step->facts & STEP_CLOSED) != 0,
         .vacant = (step->facts & STEP_VACANT) != 0,
+        .forbidden = (step->facts & STEP_UNWANTED) != 0,
         .has_role = role_is_held(ocf),
         .can_serve = can_serve,
         .is_stalled = is_stalled,
         .take = take_lease,
         .assume_role = assume_role,
+        .resign = resign,
         .prepare = prepare,
         .is_prepared = is_prepared,
         .watch = watch,
@@ -414,43 +427,12 @@ static bool is_reported(const struct step *step, const struct record *record)
            STATE_STANDBY;
 }
 
-/* False: the followers may still have the primary's role by mistake. */
-static bool work(struct step *step, const struct record *record, bool promoted)
+static void publish(struct step *step, const struct record *record,
+                    enum failover_result result, bool promoted)
 {
     struct action *action = &step->action;
-    struct failover *failover = &action->failover;
-    enum failover_result result;
+    const struct failover *failover = &action->failover;
 
-    action->store.deadline_ms = budget_action_ms(action->ocf, BUDGET_RECORD);
-    action_limit_progress(action, PROGRESS_MS);
-    if ((step->facts & STEP_UNWANTED) != 0 && step->lease.managed &&
-        !promoted && !record->ending &&
-        strcmp(record_successor(record), action->self) == 0) {
-        incident_note_closing(
-            action->ocf,
-            "Pacemaker's configuration allows no node to be promoted");
-        /* With the role, a server whose report fails would open again in its term. */
-        role_tell(action->ocf, ROLE_LOST);
-        result = failover_demote(failover, false);
-        events_note_demotion(action, result);
-    } else {
-        result = failover_step(failover, promoted, &step->lease);
-    }
-    if (promoted && step->took_lease)
-        action_note_reopening(action, 0);
-    if ((!step->lease.managed || result == FAILOVER_DONE) &&
-        failover->out.state == HEALTH_UNKNOWN)
-        return result == FAILOVER_DONE;
-    step->order.followed = failover->out.followed && result != FAILOVER_BUSY;
-    step->order.applying = record->ending && result == FAILOVER_WAITS &&
-                           !is_reported(step, record);
-    step->order.again =
-        result == FAILOVER_UNKNOWN || failover->out.followed ||
-        step->order.applying || failover->out.in_doubt ||
-        (record->ending && result == FAILOVER_BUSY) ||
-        (result == FAILOVER_WAITS &&
-         record_is_left_behind(record, record_get(record, action->self))) ||
-        (failover->mode.goes_ahead && result != FAILOVER_DONE);
     /* Before the notes, which may wait for the group. */
     if (failover->out.writable)
         role_tell(action->ocf, ROLE_WRITABLE);
@@ -464,8 +446,34 @@ static bool work(struct step *step, const struct record *record, bool promoted)
     if (failover->mode.goes_ahead && step->relieves)
         pulse_count_move(&action->store);
     role_publish(action, result, promoted);
-    return failover->out.successor != FAILOVER_UNREAD &&
-           (role_is_held(action->ocf) || role_tell(action->ocf, ROLE_LOST));
+}
+
+/* False: the followers may still have the primary's role by mistake. */
+static bool work(struct step *step, const struct record *record, bool promoted)
+{
+    struct action *action = &step->action;
+    struct failover *failover = &action->failover;
+
+    action->store.deadline_ms = budget_action_ms(action->ocf, BUDGET_RECORD);
+    action_limit_progress(action, PROGRESS_MS);
+    const enum failover_result result =
+        failover_step(failover, promoted, &step->lease, record);
+    const bool has_news = failover_step_has_news(failover, result);
+
+    if (step->resigned)
+        events_note_demotion(action, result);
+    if (promoted && step->took_lease)
+        action_note_reopening(action, 0);
+    if (has_news)
+        publish(step, record, result, promoted);
+    const struct failover_sequel sequel =
+        failover_step_sequel(failover, record, result);
+
+    step->order.again = sequel.again;
+    step->order.followed = sequel.followed;
+    step->order.applying = sequel.applying;
+    return sequel.concluded && (!has_news || role_is_held(action->ocf) ||
+                                role_tell(action->ocf, ROLE_LOST));
 }
 
 /* Of a standby. Only once, because the alert starts a step here too. */

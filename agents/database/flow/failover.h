@@ -268,6 +268,8 @@ struct failover_lease {
     bool closed;  /* and it admits nobody */
     bool vacant;  /* as this standby has found just now */
 
+    /* Pacemaker's configuration allows no promotion. It was asked while this node was the primary of this term. */
+    bool forbidden;
     /* It took the role as a successor, and its server has not been stopped since. */
     bool has_role;
 
@@ -280,6 +282,8 @@ struct failover_lease {
     bool (*take)(void *context, bool whole);
     /* Takes the primary's role, once the server has every write. */
     void (*assume_role)(void *context);
+    /* Gives up that role because of `forbidden`, before the server is closed. */
+    void (*resign)(void *context);
     /* For a successor without a filter: the resident process is to get the lease, and put one in place. */
     void (*prepare)(void *context);
     /* Whether it has done so; then `guarded` and `backed` are set. `waits`: for a moment. */
@@ -296,8 +300,29 @@ struct failover_lease {
     void *context;
 };
 
+/* `before`: the record as the step has read it before its turn; its term is 0 if that has failed. */
 enum failover_result failover_step(struct failover *failover, bool promoted,
-                                   const struct failover_lease *lease);
+                                   const struct failover_lease *lease,
+                                   const struct record *before);
+
+/* After failover_step: whether the caller has to publish its result. If not, the node's health and role stay. */
+bool failover_step_has_news(const struct failover *failover,
+                            enum failover_result result);
+
+/* What a step tells the resident process, besides the order. */
+struct failover_sequel {
+    bool
+        concluded; /* else the node's role may be out of date: keep the last order, and repeat the step */
+    bool again;    /* another step is needed soon */
+    bool followed; /* the standby is connecting to a primary */
+    bool
+        applying; /* the standby waits for its own backlog, which is no error */
+};
+
+/* After failover_step, and after failover_publish if the step had news. */
+struct failover_sequel failover_step_sequel(const struct failover *failover,
+                                            const struct record *before,
+                                            enum failover_result result);
 
 /* After failover_publish: whether the node has the primary's role, and so its addresses. `had`:
  * before. A node gets it only by assume_role, or by serving. */

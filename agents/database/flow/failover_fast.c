@@ -485,17 +485,79 @@ static enum failover_result tend_server(struct failover *failover,
     return failover_monitor_standby(failover);
 }
 
-enum failover_result failover_step(struct failover *failover, bool promoted,
-                                   const struct failover_lease *lease)
+static bool serves_forbidden(const struct failover *failover, bool promoted,
+                             const struct record *before)
 {
-    enum failover_result result = failover_lease_settle(failover, lease);
+    const struct failover_lease *lease = failover->mode.step;
+
+    return lease->forbidden && lease->managed && !promoted && !before->ending &&
+           failover_successor(failover, before) == FAILOVER_THIS_NODE;
+}
+
+/* The role goes first. If the report failed and the node kept the role, the next step would open the server again. */
+static enum failover_result resign(struct failover *failover)
+{
+    const struct failover_lease *lease = failover->mode.step;
+
+    lease->resign(lease->context);
+    return failover_demote(failover, false);
+}
+
+enum failover_result failover_step(struct failover *failover, bool promoted,
+                                   const struct failover_lease *lease,
+                                   const struct record *before)
+{
+    enum failover_result result;
     struct record record;
 
     failover->mode.step = lease;
+    if (serves_forbidden(failover, promoted, before))
+        return resign(failover);
+    result = failover_lease_settle(failover, lease);
     /* Clients and standbys wait for that order, which removes the filter. */
     if (lease->closed && failover_read_record(failover, &record) == 0 &&
         failover_order(failover, &record, lease) == FAILOVER_PROBE)
         return result;
     return result == FAILOVER_DONE ? tend_server(failover, promoted, lease)
                                    : result;
+}
+
+/* --- after a step --- */
+
+bool failover_step_has_news(const struct failover *failover,
+                            enum failover_result result)
+{
+    return failover->out.state != HEALTH_UNKNOWN ||
+           (failover->mode.step->managed && result != FAILOVER_DONE);
+}
+
+/* A change of the record starts a step anyway. These are the cases in which the node waits for something else. */
+static bool is_unfinished(const struct failover *failover,
+                          const struct record *before,
+                          enum failover_result result)
+{
+    return result == FAILOVER_UNKNOWN || failover->out.followed ||
+           failover->out.in_doubt ||
+           (before->ending && result == FAILOVER_BUSY) ||
+           (result == FAILOVER_WAITS &&
+            record_is_left_behind(before,
+                                  record_get(before, failover->self))) ||
+           (failover->mode.goes_ahead && result != FAILOVER_DONE);
+}
+
+struct failover_sequel failover_step_sequel(const struct failover *failover,
+                                            const struct record *before,
+                                            enum failover_result result)
+{
+    const bool applying =
+        before->ending && result == FAILOVER_WAITS &&
+        state_of(before, record_get(before, failover->self)) == STATE_STANDBY;
+
+    if (!failover_step_has_news(failover, result))
+        return (struct failover_sequel){.concluded = result == FAILOVER_DONE};
+    return (struct failover_sequel){
+        .concluded = failover->out.successor != FAILOVER_UNREAD,
+        .again = applying || is_unfinished(failover, before, result),
+        .followed = failover->out.followed && result != FAILOVER_BUSY,
+        .applying = applying};
 }

@@ -178,7 +178,10 @@ static void a_successor_does_not_decline_for_a_report_that_it_has_not_tried(
                                   "1:10\nnode c 2 member 1:10\n\nahead 3 b\n",
                                   &record),
                      0);
-    assert_int_equal(failover_step(&failover, false, &lease), FAILOVER_WAITS);
+    const struct record before = record;
+
+    assert_int_equal(failover_step(&failover, false, &lease, &before),
+                     FAILOVER_WAITS);
     assert_true(record_find(&record, "a")->final);
     assert_string_equal(record_successor(&record), "b");
 }
