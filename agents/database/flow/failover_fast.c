@@ -514,12 +514,13 @@ enum failover_result failover_step(struct failover *failover, bool promoted,
     if (serves_forbidden(failover, promoted, before))
         return resign(failover);
     result = failover_lease_settle(failover, lease);
+    if (result != FAILOVER_DONE)
+        return result;
     /* Clients and standbys wait for that order, which removes the filter. */
     if (lease->closed && failover_read_record(failover, &record) == 0 &&
         failover_order(failover, &record, lease) == FAILOVER_PROBE)
-        return result;
-    return result == FAILOVER_DONE ? tend_server(failover, promoted, lease)
-                                   : result;
+        return FAILOVER_DONE;
+    return tend_server(failover, promoted, lease);
 }
 
 /* --- after a step --- */
