@@ -315,9 +315,9 @@ static void act(void)
     residents_note_role(node);
     if (node->job == JOB_STEP)
         residents_obey(node);
-    model_say("%s: %s: %d%s %s", node->server->name, jobs[node->job],
-              node->result, node->offers ? "" : " (no score)",
-              node->failover.out.why);
+    model_say("%s: %s%s: %d%s %s", node->server->name, jobs[node->job],
+              node->failover.out.rows, node->result,
+              node->offers ? "" : " (no score)", node->failover.out.why);
     node->ended = node->job;
     node->job = JOB_NONE;
     for (;;)

@@ -466,6 +466,8 @@ static bool work(struct step *step, const struct record *record, bool promoted)
         action_note_reopening(action, 0);
     if (has_news)
         publish(step, record, result, promoted);
+    else
+        role_log_rows(action);
     const struct failover_sequel sequel =
         failover_step_sequel(failover, record, result);
 

@@ -21,6 +21,15 @@ void failover_explain(struct failover *failover, const char *format, ...)
     va_end(list);
 }
 
+void failover_note_row(struct failover *failover, const char *name)
+{
+    char *rows = failover->out.rows;
+    const size_t len = strlen(rows);
+
+    if (!node_list_has(rows, name))
+        snprintf(rows + len, FAILOVER_ROWS_BYTES - len, " %s", name);
+}
+
 enum failover_result failover_wait_for(struct failover *failover,
                                        const struct decision *decision)
 {

@@ -116,6 +116,8 @@ struct failover_mode {
     bool chosen;   /* Pacemaker promotes this node */
 };
 
+enum { FAILOVER_ROWS_BYTES = 128 };
+
 /* The results. They begin as zero, and add up over the calls of one action. */
 struct failover_out {
     enum health_state state;
@@ -125,6 +127,8 @@ struct failover_out {
     char refusal
         [DRIVER_TROUBLE_BYTES]; /* its trouble, when it was last `refused` */
     enum failover_reads reads;
+    /* For the log: the rows of docs/develop/states.md that have acted, each after a space. */
+    char rows[FAILOVER_ROWS_BYTES];
     bool followed;    /* replication was started just now */
     bool opened;      /* the server was made writable just now */
     bool writable;    /* it was seen or made so, and not demoted since */

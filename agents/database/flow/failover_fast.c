@@ -285,6 +285,9 @@ static int claim(struct failover *failover, struct record *record)
         !gets_lease_to_claim(failover, &view.record))
         return failover_read_record(failover, record);
     note_routine(lease, false);
+    failover_note_row(failover, record_is_primary(&view.record, failover->self)
+                                    ? "cancel-claim"
+                                    : "claim-lease");
     do {
         *record = view.record;
         if (record_is_primary(record, failover->self)) {
@@ -334,6 +337,7 @@ static int abandon_move(struct failover *failover, struct record *record)
         can_open(&view.record, failover->self, &failover->policy) &&
         is_target_lost(failover, &view.record) &&
         lease->can_serve(lease->context, failover->self)) {
+        failover_note_row(failover, "abandon-move");
         *record = view.record;
         name_successor(record, failover->self);
         const int rc = failover_write_record(failover, STATE_ON_UPDATE,
@@ -471,16 +475,22 @@ static enum failover_result tend_server(struct failover *failover,
     if (!record.ending && lease->has_role &&
         failover_successor(failover, &record) == FAILOVER_THIS_NODE &&
         failover_monitor_server(failover, &status) == 0 && !status.writable) {
+        failover_note_row(failover, "open-ahead");
         failover->mode.goes_ahead = true;
         return failover_promote_server(failover, &record);
     }
     if (record.ending &&
-        failover_successor(failover, &record) == FAILOVER_THIS_NODE)
+        failover_successor(failover, &record) == FAILOVER_THIS_NODE) {
+        failover_note_row(failover, "go-ahead");
         return go_ahead(failover, lease, &record);
+    }
     /* A monitor would first ask about the source, which may be silent. */
     if (record.ending &&
-        state_of(&record, record_get(&record, failover->self)) == STATE_STANDBY)
+        state_of(&record, record_get(&record, failover->self)) ==
+            STATE_STANDBY) {
+        failover_note_row(failover, "close-and-follow");
         return close_and_follow(failover, lease, &record);
+    }
     failover_lease_watch(failover, &record);
     return failover_monitor_standby(failover);
 }
@@ -511,8 +521,10 @@ enum failover_result failover_step(struct failover *failover, bool promoted,
     struct record record;
 
     failover->mode.step = lease;
-    if (serves_forbidden(failover, promoted, before))
+    if (serves_forbidden(failover, promoted, before)) {
+        failover_note_row(failover, "resign");
         return resign(failover);
+    }
     result = failover_lease_settle(failover, lease);
     if (result != FAILOVER_DONE)
         return result;

@@ -78,8 +78,10 @@ enum failover_result failover_monitor_primary(struct failover *failover)
     if (failover->site != NULL &&
         failover_read_record(failover, &record) == 0 &&
         site_is_standby(&record) &&
-        record_is_primary(&record, failover->self) && !record.ending)
+        record_is_primary(&record, failover->self) && !record.ending) {
+        failover_note_row(failover, "lead-relay");
         return failover_site_lead(failover);
+    }
     if (failover->site != NULL) {
         struct site_report other;
 
@@ -95,16 +97,23 @@ enum failover_result failover_monitor_primary(struct failover *failover)
         return result;
     if (read_as_confirmed(failover, &record) != 0)
         return FAILOVER_UNKNOWN;
-    if (failover_successor(failover, &record) == FAILOVER_ANOTHER_NODE)
+    if (failover_successor(failover, &record) == FAILOVER_ANOTHER_NODE) {
+        failover_note_row(failover, "give-way");
         return give_way(failover, &record, &status);
-    if (strcmp(record.primary, failover->self) != 0 && status.writable)
+    }
+    if (strcmp(record.primary, failover->self) != 0 && status.writable) {
+        failover_note_row(failover, "close-replaced");
         return close_server(failover, &record) == FAILOVER_DONE
                    ? FAILOVER_REPLACED
                    : FAILOVER_FAILED;
+    }
     if (record.term == 0 || strcmp(record.primary, failover->self) != 0 ||
         record_is_final(&record, record_get(&record, failover->self)) ||
-        (!status.writable && record.ending))
+        (!status.writable && record.ending)) {
+        failover_note_row(failover, "promote");
         return failover_promote(failover);
+    }
+    failover_note_row(failover, status.writable ? "keep-serving" : "open");
     return status.writable ? failover_keep_serving(failover, &record, &status)
                            : failover_promote_server(failover, &record);
 }
@@ -487,8 +496,10 @@ static enum failover_result check_standby(struct failover *failover)
     if (failover_read_record(failover, &record) != 0)
         return FAILOVER_UNKNOWN;
     if (status.writable && !record.ending &&
-        failover_successor(failover, &record) == FAILOVER_THIS_NODE)
+        failover_successor(failover, &record) == FAILOVER_THIS_NODE) {
+        failover_note_row(failover, "serve-ahead");
         return failover_keep_serving(failover, &record, &status);
+    }
     if (check_imports(failover, &record, &status) != 0)
         return FAILOVER_UNKNOWN;
     failover->out.reads = assess_reads(failover, &record, &status);
@@ -496,19 +507,25 @@ static enum failover_result check_standby(struct failover *failover)
     if (status.writable ||
         decision_is_surprised(&record, failover->self, &data)) {
         failover->out.reads = FAILOVER_READS_OLD;
+        failover_note_row(failover, "close-unexpected");
         return close_server(failover, &record);
     }
     const struct record_node *own = record_get(&record, failover->self);
     const unsigned delay_s = failover_delay_s(failover, &record);
 
-    if (own->delay_s > 0 || delay_s > 0)
+    if (own->delay_s > 0 || delay_s > 0) {
+        failover_note_row(failover, "tend-delayed");
         return tend_delayed(failover, &record, &status, delay_s);
+    }
     /* The node that is about to be promoted waits for this one's position. */
-    if (record.ending && !record_is_final(&record, own))
+    if (record.ending && !record_is_final(&record, own)) {
+        failover_note_row(failover, "report-for-promotion");
         return failover_demote(failover, false);
+    }
     /* The report has to precede only its next attempt to follow. */
     if (has_unreported_loss(own, &status) && own->unconfirmed &&
         is_change_independent(failover)) {
+        failover_note_row(failover, "postpone-report");
         failover->out.state = HEALTH_STALLED;
         failover->out.reads = FAILOVER_READS_OLD;
         failover->out.reason = health_make_reason(status.trouble_code, "");
@@ -522,11 +539,17 @@ static enum failover_result check_standby(struct failover *failover)
         (failover->driver->stop_receiving != NULL &&
          record_is_left_behind(&record, own))) {
         failover->out.reads = FAILOVER_READS_OLD;
+        failover_note_row(failover, has_unreported_loss(own, &status)
+                                        ? "report-loss"
+                                        : "report-left-behind");
         return failover_again(failover_demote(failover, false));
     }
-    return follows(&record, failover->self, &status) && !status.refused
-               ? keep_following(failover, &record, &status)
-               : join(failover, &record, &status);
+    if (follows(&record, failover->self, &status) && !status.refused) {
+        failover_note_row(failover, "keep-following");
+        return keep_following(failover, &record, &status);
+    }
+    failover_note_row(failover, "join");
+    return join(failover, &record, &status);
 }
 
 enum failover_result failover_monitor_standby(struct failover *failover)

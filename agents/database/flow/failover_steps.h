@@ -39,6 +39,9 @@ enum failover_result failover_again(enum failover_result result);
 void failover_explain(struct failover *failover, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
+/* Adds the name to `rows`, unless it is there. */
+void failover_note_row(struct failover *failover, const char *name);
+
 /* FAILOVER_WAITS, with the decision's reason. */
 enum failover_result failover_wait_for(struct failover *failover,
                                        const struct decision *decision);

@@ -98,12 +98,28 @@ static void set_score(const struct ocf *ocf, enum program_score score)
     program_set_score(ocf, withheld ? PROGRAM_NEVER : score);
 }
 
-static void offer_score(const struct ocf *ocf, enum program_score score)
+/* Each monitor and step is a new process, so the file of the score also keeps the last one's rows. */
+void role_log_rows(const struct action *action)
 {
-    char path[PATH_MAX], digit = (char)('0' + score);
+    const char *rows = action->failover.out.rows;
+    char path[PATH_MAX], last[1 + FAILOVER_ROWS_BYTES];
 
-    runfile_write(run_dir_path(ocf, "score", path), &digit, 1);
-    set_score(ocf, score);
+    if (*rows == '\0')
+        return;
+    runfile_head(last, sizeof last, "%s",
+                 run_dir_path(action->ocf, "score", path));
+    if (last[0] == '\0' || strcmp(last + 1, rows) != 0)
+        ocf_log(action->ocf, LOG_INFO, "state table:%s", rows);
+}
+
+static void offer_score(const struct action *action, enum program_score score)
+{
+    char path[PATH_MAX], text[1 + FAILOVER_ROWS_BYTES];
+
+    role_log_rows(action);
+    snprintf(text, sizeof text, "%c%s", '0' + score, action->failover.out.rows);
+    runfile_write(run_dir_path(action->ocf, "score", path), text, strlen(text));
+    set_score(action->ocf, score);
 }
 
 void role_withhold(const struct ocf *ocf, bool withholds)
@@ -194,10 +210,10 @@ void role_publish_defects(struct action *action, bool primary)
     if (!primary && action->failover.out.successor != FAILOVER_THIS_NODE &&
         setback_pauses(action->ocf, &(struct setback){.failures = 0}))
         verdict.withholds = true;
-    offer_score(action->ocf, verdict.withholds ? PROGRAM_NEVER
-                             : serves_ahead(action) || is_preferred(action)
-                                 ? PROGRAM_PREFERRED
-                                 : PROGRAM_READY);
+    offer_score(action, verdict.withholds ? PROGRAM_NEVER
+                        : serves_ahead(action) || is_preferred(action)
+                            ? PROGRAM_PREFERRED
+                            : PROGRAM_READY);
     action->degraded = verdict.degraded;
     action->replaceable = verdict.replaceable;
 }
@@ -207,8 +223,10 @@ enum failover_result role_publish_health(struct action *action,
                                          bool primary)
 {
     if (result != FAILOVER_DONE && result != FAILOVER_WAITS &&
-        result != FAILOVER_BUSY)
+        result != FAILOVER_BUSY) {
+        role_log_rows(action);
         return result;
+    }
     add_trouble(action, result);
     /*
      * Renew the group's deadline: the server may have used up the time that was
@@ -237,7 +255,7 @@ void role_publish_unknown(const struct action *action)
     bool barred =
         node_list_has(action->failover.policy.nofailover, action->self);
 
-    offer_score(action->ocf, barred ? PROGRAM_NEVER : PROGRAM_READY);
+    offer_score(action, barred ? PROGRAM_NEVER : PROGRAM_READY);
 }
 
 /*

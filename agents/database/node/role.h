@@ -45,6 +45,10 @@ enum failover_result role_publish_health(struct action *action,
                                          enum failover_result result,
                                          bool primary);
 
+/* For a step that publishes nothing: logs which rows have acted, unless they are those of the last published
+ * result. The functions that publish do so themselves. */
+void role_log_rows(const struct action *action);
+
 /* Sets the score while the replica group is unavailable. */
 void role_publish_unknown(const struct action *action);
 

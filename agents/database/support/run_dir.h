@@ -6,7 +6,7 @@
  *   opening           role           its server is not writable yet; until it is
  *   demoting          role           a follower may still have the role; until none has
  *   primary           role           a link to "up NODE" or "down NODE"; until that or the role changes
- *   score             role           the last action's enum program_score; until the next
+ *   score             role           the last action's enum program_score, and then its rows; until the next
  *   withheld          role           the pulse withholds that score; at most while its fault lasts
  *   followers/NAME    that follower  its callback; while it runs
  *   addresses/NAME    that follower  a link to its address, which the lease guards; while it runs
