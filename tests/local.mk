@@ -25,12 +25,14 @@ tests_database_model_SOURCES = \
 	tests/database/delays.c tests/database/delays.h \
 	tests/database/half_faults.c tests/database/half_faults.h \
 	tests/database/rules.c tests/database/rules.h \
-	tests/database/servers.c tests/database/servers.h
+	tests/database/servers.c tests/database/servers.h \
+	tests/database/trace.c tests/database/trace.h
 tests_database_model_LDADD = $(agent_libs)
 check_PROGRAMS += tests/database/sites
 tests_database_sites_SOURCES = tests/database/sites.c \
 	tests/database/site_model.c tests/database/site_model.h \
-	tests/database/site_servers.c tests/database/site_servers.h
+	tests/database/site_servers.c tests/database/site_servers.h \
+	tests/database/trace.c tests/database/trace.h
 tests_database_sites_LDADD = $(agent_libs)
 
 # --- tests/supervise: a daemon and Pacemaker tools that do as they are told, and a

@@ -9,6 +9,7 @@
 #include "agents/database/rules/node_list.h"
 #include "lib/mem.h"
 #include "tests/database/residents.h"
+#include "tests/database/trace.h"
 
 /* With AddressSanitizer, a step needs more than 1 MiB. It cannot reuse a stack of 4 MiB. */
 enum { STACK = 2 << 20, CALM = 100000, HEALTH_LASTS_MS = 60000 };
@@ -51,8 +52,12 @@ void model_say(const char *format, ...)
     putchar('\n');
 }
 
-void model_others(void)
+void model_others_at(const char *caller)
 {
+    const struct database_server *server = current->server;
+
+    trace_add("%s %s %d %d %u %u", server->name, caller, server->open,
+              server->source, server->acks, server->author);
     swapcontext(&current->context, &scheduler);
 }
 
@@ -104,6 +109,7 @@ static bool falters(void *context, const char *name)
 static bool stalls(void *context, const char *name)
 {
     (void)context;
+    trace_add("stalls %s", name);
     return nodes[servers_find(name)].stalled;
 }
 
@@ -125,6 +131,7 @@ static bool reaches_group(const struct machine *node)
 
 static int read_facts(void *context, struct record *record)
 {
+    trace_add("read");
     if (!reaches_group(context))
         return 1;
     *record = cluster.record;
@@ -181,6 +188,7 @@ static int write_facts(void *context, const struct record *old,
         !record_is_applying(record_get(old, node->server->name)))
         servers_broken = "a backlog is recorded while it can still grow";
     record_print(record, is);
+    trace_add("%s", is);
     if (record_parse(is, &cluster.record) != 0)
         servers_broken = "a record cannot be read back";
     if (cluster.trace)
@@ -311,6 +319,7 @@ static void act(void)
     struct machine *node = current;
 
     node->result = act_on(node->job, &node->failover);
+    trace_result(&node->failover, node->result);
     publish(node);
     residents_note_role(node);
     if (node->job == JOB_STEP)

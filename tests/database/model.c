@@ -1,6 +1,8 @@
 /* A model of databases on several nodes, with the real failover.c and what it decides with.
  *
- *   model [--seeds N] [--first S] [--trace] [--stop]    stop: at the first that breaks
+ *   model [--seeds N] [--first S] [--trace] [--hash] [--stop]
+ *
+ * --hash: see trace.h. --stop: at the first seed that breaks.
  *
  * A run has faults at random, then one of the situations of rules.c, then the loss of the
  * primary for good. Every third run has failover=fast, with takeovers and false alarms instead.
@@ -17,6 +19,7 @@
 #include "tests/database/half_faults.h"
 #include "tests/database/residents.h"
 #include "tests/database/rules.h"
+#include "tests/database/trace.h"
 
 enum { STEPS = 3000 };
 
@@ -352,6 +355,7 @@ static bool run(uint64_t seed)
     if (broken != NULL)
         printf("seed %llu, %u nodes like %s: %s\n", (unsigned long long)seed,
                servers_count, servers_kind->name, broken);
+    trace_end(seed);
     return broken == NULL;
 }
 
@@ -363,6 +367,8 @@ int main(int argc, char **argv)
     for (int i = 1; i < argc; i++) {
         if (strcmp(argv[i], "--trace") == 0)
             cluster.trace = true;
+        else if (strcmp(argv[i], "--hash") == 0)
+            trace_is_on = true;
         else if (strcmp(argv[i], "--stop") == 0)
             most = 1;
         else if (strcmp(argv[i], "--seeds") == 0 && i + 1 < argc)

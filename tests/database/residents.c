@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agents/database/fast/resident_core.h"
+#include "tests/database/trace.h"
 
 enum {
     LEASE_MS = 400,
@@ -227,6 +228,7 @@ static void tell(const struct machine *node, enum resident_event_kind kind)
 
 static void say(const struct machine *node, struct step_order order)
 {
+    trace_add("order %d %d", order.order, order.again);
     order.wanted = true;
     feed(node,
          (struct resident_event){.kind = RESIDENT_ON_ORDER, .order = &order});
@@ -380,6 +382,7 @@ static bool can_serve(void *context, const char *primary)
 static bool is_stalled(void *context, const char *name)
 {
     (void)context;
+    trace_add("is_stalled %s", name);
     return cluster.nodes[servers_find(name)].stalled;
 }
 
@@ -448,6 +451,11 @@ static bool linger(void *context, const char *primary)
     return pause_for_others(context);
 }
 
+static void note_routine(bool is)
+{
+    trace_add("routine %d", is);
+}
+
 enum failover_result residents_step(struct machine *node)
 {
     struct resident *resident = resident_of(node);
@@ -464,6 +472,7 @@ enum failover_result residents_step(struct machine *node)
     resident->lease.watch = watch;
     resident->lease.pause = pause_for_others;
     resident->lease.linger = linger;
+    resident->lease.note_routine = note_routine;
     resident->lease.context = node;
     return failover_step(&node->failover, node->promoted, &resident->lease,
                          &resident->before);

@@ -144,8 +144,9 @@ extern struct driver servers_table;
 unsigned model_chance(unsigned below);
 __attribute__((format(printf, 1, 2))) void model_say(const char *format, ...);
 
-/* Others go on; the agent may never come back. */
-void model_others(void);
+/* Others go on; the agent may never come back. The caller's name goes into the trace. */
+#define model_others() model_others_at(__func__)
+void model_others_at(const char *caller);
 
 /* Whether something may go wrong now that is not bound to. */
 bool model_is_unlucky(unsigned one_in);

@@ -6,6 +6,7 @@
 
 #include "agents/database/flow/failover_steps.h"
 #include "agents/database/rules/override.h"
+#include "tests/database/trace.h"
 
 struct model model;
 bool model_traces;
@@ -30,8 +31,10 @@ void model_breaks(const char *law)
         world.broken = law;
 }
 
-bool model_others(struct site_node *node)
+bool model_others_at(struct site_node *node, const char *caller)
 {
+    trace_add("%c%s %s %d %s", node->site->name, node->name, caller, node->open,
+              node->source);
     if (model.depth < DEPTH && model_chance(12) == 0) {
         model.depth++;
         for (unsigned i = model_chance(8); i > 0; i--)
@@ -59,6 +62,7 @@ void model_store(struct site *site, const struct record *record)
     static char text[RECORD_TEXT_BYTES];
 
     record_print(record, text);
+    trace_add("%s", text);
     SAY("%c: %s", site->name, text);
     if (record_parse(text, &site->record) != 0)
         model_breaks("a record cannot be read back");
@@ -107,6 +111,7 @@ static int read_health(void *context, const struct record *record,
 {
     const struct site_node *node = context;
 
+    trace_add("read_health");
     for (size_t i = 0; i < record->count; i++)
         health[i] = node->site->nodes[record->nodes[i].name[1] - '1'].health;
     return 0;
@@ -126,6 +131,7 @@ static void load(void *context, bool other, struct site_report *report)
 {
     const struct site *site = ((struct site_node *)context)->site;
 
+    trace_add("load %d", other);
     site_report_parse(other ? site->heard : site->report, report);
 }
 
@@ -215,6 +221,7 @@ void model_run(struct site_node *node, enum job job)
     else
         result = job == PROMOTE ? failover_confirm(&failover, false)
                                 : failover_demote(&failover, job == NOTIFY);
+    trace_result(&failover, result);
     if (failover_publish(&failover, node->promoted && job != DEMOTE,
                          &verdict) == FAILOVER_DONE)
         node->offers = !verdict.withholds;

@@ -89,7 +89,8 @@ void site_servers_isolate(struct site_node *node);
 unsigned model_chance(unsigned below);
 void model_breaks(const char *law);
 
-/* Others go on. False: this node's action has been killed. */
-bool model_others(struct site_node *node);
+/* Others go on. False: this node's action has been killed. The caller's name goes into the trace. */
+#define model_others(node) model_others_at(node, __func__)
+bool model_others_at(struct site_node *node, const char *caller);
 
 #endif

@@ -12,6 +12,7 @@
 #include "agents/database/flow/failover_steps.h"
 #include "agents/database/rules/override.h"
 #include "tests/database/site_model.h"
+#include "tests/database/trace.h"
 
 enum { ROUNDS = 3, FAULT_STEPS = 250, WELL_STEPS = 6000 };
 
@@ -530,18 +531,21 @@ int main(int argc, char **argv)
             stops = true;
         else if (strcmp(argv[i], "--trace") == 0)
             model_traces = true;
+        else if (strcmp(argv[i], "--hash") == 0)
+            trace_is_on = true;
         else
             seeds = 0;
     }
     if (seeds == 0) {
-        fputs(
-            "usage: sites [--seeds COUNT] [--first SEED] [--stop] [--trace]\n",
-            stderr);
+        fputs("usage: sites [--seeds COUNT] [--first SEED] [--stop] [--trace] "
+              "[--hash]\n",
+              stderr);
         return 2;
     }
     for (uint64_t seed = first; seed < first + seeds && !(stops && failed > 0);
          seed++) {
         run_seed(seed);
+        trace_end(seed);
         if (world.broken != NULL)
             printf("seed %" PRIu64 ": %s\n"
                    "replay: %s --first %" PRIu64 " --seeds 1 --trace\n",
