@@ -109,7 +109,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/flow/failover_copy.c agents/database/flow/failover_monitor.c \
 	agents/database/flow/failover_serve.c \
 	agents/database/flow/failover_promote.c agents/database/flow/failover_steps.h \
-	agents/database/flow/failover_fast.c \
+	agents/database/flow/failover_fast.c agents/database/flow/rows.def \
 	agents/database/flow/failover_site.c \
 	agents/database/fast/fast.c agents/database/fast/fast.h \
 	agents/database/fast/dismissal.c agents/database/fast/dismissal.h \

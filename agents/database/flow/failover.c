@@ -38,6 +38,36 @@ enum failover_result failover_wait_for(struct failover *failover,
     return FAILOVER_WAITS;
 }
 
+/* --- the table --- */
+
+enum failover_result failover_walk(const struct failover_row *row,
+                                   struct situation *now)
+{
+    struct failover *failover = now->failover;
+
+    for (;; row++) {
+        if (row->applies != ALWAYS && !row->applies(now))
+            continue;
+        if (row->kind == FAILOVER_ROW_DECIDES)
+            failover_note_row(failover, row->name);
+        const unsigned writes = failover->out.writes;
+        const enum failover_result result = row->act(now);
+
+        if (row->kind == FAILOVER_ROW_PREPARES &&
+            failover->out.writes != writes)
+            failover_note_row(failover, row->name);
+        if (row->kind != FAILOVER_ROW_PREPARES || result != FAILOVER_DONE)
+            return result;
+    }
+}
+
+enum failover_result failover_row_read(struct situation *now)
+{
+    return failover_read_record(now->failover, &now->record) == 0
+               ? FAILOVER_DONE
+               : FAILOVER_UNKNOWN;
+}
+
 /* --- the record --- */
 
 static void note_informed(struct failover *failover)
@@ -67,7 +97,10 @@ int failover_write_record(struct failover *failover, enum state_event event,
                           const struct record *old, const struct record *record)
 {
     state_assert(old, record, event, failover->self);
-    return failover->store->write(failover->store_context, old, record);
+    const int rc = failover->store->write(failover->store_context, old, record);
+
+    failover->out.writes += rc == 0;
+    return rc;
 }
 
 enum failover_result failover_write_result(int rc)

@@ -127,8 +127,9 @@ struct failover_out {
     char refusal
         [DRIVER_TROUBLE_BYTES]; /* its trouble, when it was last `refused` */
     enum failover_reads reads;
-    /* For the log: the rows of docs/develop/states.md that have acted, each after a space. */
+    /* For the log: the rows of rows.def that have acted, each after a space. */
     char rows[FAILOVER_ROWS_BYTES];
+    unsigned writes;  /* of the record, which have succeeded */
     bool followed;    /* replication was started just now */
     bool opened;      /* the server was made writable just now */
     bool writable;    /* it was seen or made so, and not demoted since */

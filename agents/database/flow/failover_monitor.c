@@ -7,7 +7,18 @@
 #include "agents/database/rules/compat.h"
 #include "agents/database/rules/members.h"
 
-/* --- the primary --- */
+/* --- both roles --- */
+
+static enum failover_result ask_server(struct situation *now)
+{
+    return failover_driver_result(
+        now->failover, failover_monitor_server(now->failover, &now->status));
+}
+
+static enum failover_result keep_serving(struct situation *now)
+{
+    return failover_keep_serving(now->failover, &now->record, &now->status);
+}
 
 static enum failover_result close_server(struct failover *failover,
                                          const struct record *record)
@@ -22,6 +33,8 @@ static enum failover_result close_server(struct failover *failover,
         failover_explain(failover, "Pacemaker has chosen another node");
     return failover_report(failover, false, false);
 }
+
+/* --- the primary --- */
 
 /* Pacemaker may have promoted this successor while the record was out of reach. Returns as a store does. */
 static int read_as_confirmed(struct failover *failover, struct record *record)
@@ -200,10 +213,11 @@ static enum failover_result start_following(struct failover *failover,
 }
 
 /* For a member whose source is the primary. */
-static enum failover_result keep_following(struct failover *failover,
-                                           const struct record *record,
-                                           const struct driver_status *status)
+static enum failover_result keep_following(struct situation *now)
 {
+    struct failover *failover = now->failover;
+    const struct record *record = &now->record;
+    const struct driver_status *status = &now->status;
     struct record next = *record;
     int rc = 0;
 
@@ -315,10 +329,11 @@ static bool would_delay_failover(struct failover *failover,
     return record->acks > 0 && others >= record->acks;
 }
 
-static enum failover_result join(struct failover *failover,
-                                 const struct record *record,
-                                 const struct driver_status *status)
+static enum failover_result join(struct situation *now)
 {
+    struct failover *failover = now->failover;
+    const struct record *record = &now->record;
+    const struct driver_status *status = &now->status;
     enum failover_result result = FAILOVER_DONE;
     struct decision decision;
     int rc;
@@ -383,14 +398,6 @@ static enum failover_result join(struct failover *failover,
     return result;
 }
 
-/* The record counts on writes that the server has dropped, or will do so after the change in progress. */
-static bool has_unreported_loss(const struct record_node *own,
-                                const struct driver_status *status)
-{
-    return has_dropped_writes(status) && own->member && !own->final &&
-           (!own->unconfirmed || own->next);
-}
-
 /* Whether the change of the members can be completed without this one, whose report would cancel it. */
 static bool is_change_independent(struct failover *failover)
 {
@@ -418,11 +425,11 @@ static int trim_backlog(struct failover *failover, const struct record *record,
     return rc != 0 ? rc : failover_monitor_server(failover, status);
 }
 
-static enum failover_result join_delayed(struct failover *failover,
-                                         const struct record *record,
-                                         struct driver_status *status,
-                                         unsigned delay_s)
+static enum failover_result join_delayed(struct situation *now)
 {
+    struct failover *failover = now->failover;
+    const struct record *record = &now->record;
+    struct driver_status *status = &now->status;
     const struct record_node *own = record_get(record, failover->self);
     const bool resumes = own->delay_s > 0 && own->term == record->term;
     struct decision decision;
@@ -437,9 +444,9 @@ static enum failover_result join_delayed(struct failover *failover,
         &decision);
     if (decision.verdict != VERDICT_GO || status->refused)
         return own->final || status->refused
-                   ? join(failover, record, status)
+                   ? join(now)
                    : failover_again(failover_report(failover, false, false));
-    if (!members_delay(record, failover->self, delay_s, &decision.next)) {
+    if (!members_delay(record, failover->self, now->delay_s, &decision.next)) {
         failover_explain(failover,
                          "its delay begins when %s has recorded that other "
                          "standbys have its writes",
@@ -452,11 +459,11 @@ static enum failover_result join_delayed(struct failover *failover,
 }
 
 /* For a node that has a delay, or should have one. A report precedes its beginning, and is its end. */
-static enum failover_result tend_delayed(struct failover *failover,
-                                         const struct record *record,
-                                         struct driver_status *status,
-                                         unsigned delay_s)
+static enum failover_result tend_delayed(struct situation *now)
 {
+    struct failover *failover = now->failover;
+    const struct record *record = &now->record;
+    const struct driver_status *status = &now->status;
     const struct record_node *own = record_get(record, failover->self);
     const bool emptied =
         status->empty && (own->position.count > 0 || !record->complete);
@@ -465,7 +472,7 @@ static enum failover_result tend_delayed(struct failover *failover,
         return failover_again(failover_report(failover, false, false));
     if (record->term == 0 || record->ending ||
         !record_is_primary(record, record->primary))
-        return join(failover, record, status);
+        return join(now);
     /* A driver may drop the backlog, and get it again from the primary. */
     if (!own->final && status->stopped &&
         failover->try_port(failover->online_context, record->primary) !=
@@ -475,92 +482,134 @@ static enum failover_result tend_delayed(struct failover *failover,
         return FAILOVER_WAITS;
     }
     if (follows(record, failover->self, status) && !status->refused &&
-        status->delay_s == own->delay_s && own->delay_s == delay_s)
-        return keep_following(failover, record, status);
-    return join_delayed(failover, record, status, delay_s);
+        status->delay_s == own->delay_s && own->delay_s == now->delay_s)
+        return keep_following(now);
+    return join_delayed(now);
 }
 
-static enum failover_result check_standby(struct failover *failover)
+/* --- the rows of a node that is not promoted --- */
+
+static const struct record_node *own_entry(const struct situation *now)
 {
-    struct provenance_data data;
-    struct driver_status status;
-    struct record record;
-    int rc;
-
-    failover->out.state = HEALTH_WAITING;
-    failover->out.why[0] = '\0';
-    failover->out.reason = health_make_reason(HEALTH_OTHER, "");
-    rc = failover_monitor_server(failover, &status);
-    if (rc != 0)
-        return failover_driver_result(failover, rc);
-    if (failover_read_record(failover, &record) != 0)
-        return FAILOVER_UNKNOWN;
-    if (status.writable && !record.ending &&
-        failover_successor(failover, &record) == FAILOVER_THIS_NODE) {
-        failover_note_row(failover, "serve-ahead");
-        return failover_keep_serving(failover, &record, &status);
-    }
-    if (check_imports(failover, &record, &status) != 0)
-        return FAILOVER_UNKNOWN;
-    failover->out.reads = assess_reads(failover, &record, &status);
-    data = failover_data_of(&status);
-    if (status.writable ||
-        decision_is_surprised(&record, failover->self, &data)) {
-        failover->out.reads = FAILOVER_READS_OLD;
-        failover_note_row(failover, "close-unexpected");
-        return close_server(failover, &record);
-    }
-    const struct record_node *own = record_get(&record, failover->self);
-    const unsigned delay_s = failover_delay_s(failover, &record);
-
-    if (own->delay_s > 0 || delay_s > 0) {
-        failover_note_row(failover, "tend-delayed");
-        return tend_delayed(failover, &record, &status, delay_s);
-    }
-    /* The node that is about to be promoted waits for this one's position. */
-    if (record.ending && !record_is_final(&record, own)) {
-        failover_note_row(failover, "report-for-promotion");
-        return failover_demote(failover, false);
-    }
-    /* The report has to precede only its next attempt to follow. */
-    if (has_unreported_loss(own, &status) && own->unconfirmed &&
-        is_change_independent(failover)) {
-        failover_note_row(failover, "postpone-report");
-        failover->out.state = HEALTH_STALLED;
-        failover->out.reads = FAILOVER_READS_OLD;
-        failover->out.reason = health_make_reason(status.trouble_code, "");
-        failover_explain(failover, "%s",
-                         status.trouble[0] != '\0' ? status.trouble
-                                                   : "replication has stopped");
-        return FAILOVER_WAITS;
-    }
-    /* One that was left behind would join with a backlog, and make commits wait. */
-    if (has_unreported_loss(own, &status) ||
-        (failover->driver->stop_receiving != NULL &&
-         record_is_left_behind(&record, own))) {
-        failover->out.reads = FAILOVER_READS_OLD;
-        failover_note_row(failover, has_unreported_loss(own, &status)
-                                        ? "report-loss"
-                                        : "report-left-behind");
-        return failover_again(failover_demote(failover, false));
-    }
-    if (follows(&record, failover->self, &status) && !status.refused) {
-        failover_note_row(failover, "keep-following");
-        return keep_following(failover, &record, &status);
-    }
-    failover_note_row(failover, "join");
-    return join(failover, &record, &status);
+    return record_get(&now->record, now->failover->self);
 }
+
+static bool serves_ahead(struct situation *now)
+{
+    return now->status.writable && !now->record.ending &&
+           failover_successor(now->failover, &now->record) ==
+               FAILOVER_THIS_NODE;
+}
+
+static enum failover_result judge_reads(struct situation *now)
+{
+    struct failover *failover = now->failover;
+
+    if (check_imports(failover, &now->record, &now->status) != 0)
+        return FAILOVER_UNKNOWN;
+    failover->out.reads = assess_reads(failover, &now->record, &now->status);
+    return FAILOVER_DONE;
+}
+
+/* It also holds if the record lacks this node, so the following rows can rely on own_entry. */
+static bool is_unexpected(struct situation *now)
+{
+    const struct provenance_data data = failover_data_of(&now->status);
+
+    return now->status.writable ||
+           decision_is_surprised(&now->record, now->failover->self, &data);
+}
+
+static enum failover_result close_unexpected(struct situation *now)
+{
+    now->failover->out.reads = FAILOVER_READS_OLD;
+    return close_server(now->failover, &now->record);
+}
+
+/* Sets `delay_s`. */
+static bool has_delay(struct situation *now)
+{
+    now->delay_s = failover_delay_s(now->failover, &now->record);
+    return own_entry(now)->delay_s > 0 || now->delay_s > 0;
+}
+
+static bool owes_report(struct situation *now)
+{
+    return now->record.ending && !record_is_final(&now->record, own_entry(now));
+}
+
+static enum failover_result report_for_promotion(struct situation *now)
+{
+    return failover_demote(now->failover, false);
+}
+
+/* The record counts on writes that the server has dropped, or will do so after the change in progress. */
+static bool has_lost_writes(struct situation *now)
+{
+    const struct record_node *own = own_entry(now);
+
+    return has_dropped_writes(&now->status) && own->member && !own->final &&
+           (!own->unconfirmed || own->next);
+}
+
+/* The record does not count on an unconfirmed standby yet, so that needs to report only before it follows again. */
+static bool may_postpone_report(struct situation *now)
+{
+    return has_lost_writes(now) && own_entry(now)->unconfirmed &&
+           is_change_independent(now->failover);
+}
+
+static enum failover_result postpone_report(struct situation *now)
+{
+    struct failover *failover = now->failover;
+    const struct driver_status *status = &now->status;
+
+    failover->out.state = HEALTH_STALLED;
+    failover->out.reads = FAILOVER_READS_OLD;
+    failover->out.reason = health_make_reason(status->trouble_code, "");
+    failover_explain(failover, "%s",
+                     status->trouble[0] != '\0' ? status->trouble
+                                                : "replication has stopped");
+    return FAILOVER_WAITS;
+}
+
+/* Only a driver with `stop_receiving` has a backlog. */
+static bool is_left_behind(struct situation *now)
+{
+    return now->failover->driver->stop_receiving != NULL &&
+           record_is_left_behind(&now->record, own_entry(now));
+}
+
+static enum failover_result report_and_repeat(struct situation *now)
+{
+    now->failover->out.reads = FAILOVER_READS_OLD;
+    return failover_again(failover_demote(now->failover, false));
+}
+
+static bool can_keep_following(struct situation *now)
+{
+    return follows(&now->record, now->failover->self, &now->status) &&
+           !now->status.refused;
+}
+
+static const struct failover_row STANDBY_ROWS[] = {
+#define ROWS_OF_STANDBY
+#include "agents/database/flow/rows.def"
+#undef ROWS_OF_STANDBY
+};
 
 enum failover_result failover_monitor_standby(struct failover *failover)
 {
+    struct situation now = {.failover = failover};
     enum failover_result result;
-    struct record record;
 
     if (failover->site != NULL) /* for the driver's note_site */
-        failover_read_record(failover, &record);
+        failover_read_record(failover, &now.record);
     do {
-        result = check_standby(failover);
+        failover->out.state = HEALTH_WAITING;
+        failover->out.why[0] = '\0';
+        failover->out.reason = health_make_reason(HEALTH_OTHER, "");
+        result = failover_walk(STANDBY_ROWS, &now);
     } while (result == FAILOVER_AGAIN);
     return result;
 }

@@ -18,7 +18,44 @@
 #include "agents/database/flow/failover.h"
 #include "agents/database/rules/state.h"
 
+/* --- the table of rows.def --- */
+
+/* What the rows of one section know. The caller sets `failover`, and rows fill in the rest. */
+struct situation {
+    struct failover *failover;
+    struct record record;
+    struct driver_status status;
+    unsigned delay_s; /* that this standby should have */
+};
+
+enum failover_row_kind {
+    /* Its action ends the work, and the log names the row. */
+    FAILOVER_ROW_DECIDES,
+    /* The following rows go on, unless its action fails. The log names the row only if it has written the record. */
+    FAILOVER_ROW_PREPARES,
+    /* Its action does nothing, or leaves the work to another section. The log does not name the row. */
+    FAILOVER_ROW_DEFERS
+};
+
+struct failover_row {
+    enum failover_row_kind kind;
+    const char *name;
+    bool (*applies)(struct situation *now);
+    enum failover_result (*act)(struct situation *now);
+};
+
+#define ROW(kind, name, condition, action, node, next)                         \
+    {FAILOVER_ROW_##kind, name, condition, action},
+#define ALWAYS NULL
+
 /* --- failover.c --- */
+
+/* Acts on the rows that apply, until one of them ends the work. */
+enum failover_result failover_walk(const struct failover_row *row,
+                                   struct situation *now);
+
+/* An action that sets `record`. */
+enum failover_result failover_row_read(struct situation *now);
 
 /* These return what struct record_store returns. */
 int failover_write_record(struct failover *failover, enum state_event event,
