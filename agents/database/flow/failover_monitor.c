@@ -34,33 +34,74 @@ static enum failover_result close_server(struct failover *failover,
     return failover_report(failover, false, false);
 }
 
-/* --- the primary --- */
+/* --- the rows of a node that Pacemaker has promoted --- */
 
-/* Pacemaker may have promoted this successor while the record was out of reach. Returns as a store does. */
-static int read_as_confirmed(struct failover *failover, struct record *record)
+/* This row precedes the question to the server, because a relay's answer may have to wait for the other site. */
+static bool is_relay(struct situation *now)
 {
-    struct record next;
+    struct failover *failover = now->failover;
+    const struct record *record = &now->record;
+
+    return failover->site != NULL &&
+           failover_read_record(failover, &now->record) == 0 &&
+           site_is_standby(record) &&
+           record_is_primary(record, failover->self) && !record->ending;
+}
+
+static enum failover_result lead_site(struct situation *now)
+{
+    return failover_site_lead(now->failover);
+}
+
+static bool has_other_site(struct situation *now)
+{
+    return now->failover->site != NULL;
+}
+
+static enum failover_result load_other_site(struct situation *now)
+{
+    struct failover *failover = now->failover;
+    struct site_report other;
+
+    failover->site->load(failover->online_context, true, &other);
+    if (other.role == SITE_STANDBY) {
+        failover->out.relayed = other.position;
+        failover->out.beyond = other.lacks;
+    }
+    return FAILOVER_DONE;
+}
+
+/* Pacemaker may have promoted this successor while the record was out of reach. */
+static enum failover_result read_as_confirmed(struct situation *now)
+{
+    struct failover *failover = now->failover;
+    struct record *record = &now->record, next;
     int rc = 0;
 
-    while (rc == 0 || rc == EAGAIN) {
-        if (failover_read_record(failover, record) != 0)
-            return 1;
+    while ((rc == 0 || rc == EAGAIN) &&
+           failover_read_record(failover, record) == 0) {
         if (record->ending ||
             failover_successor(failover, record) != FAILOVER_THIS_NODE)
-            return 0;
+            return FAILOVER_DONE;
         next = *record;
         next.ahead_term = 0;
         rc = failover_write_record(failover, STATE_ON_UPDATE, record, &next);
     }
-    return rc;
+    return FAILOVER_UNKNOWN;
 }
 
-/* Its score is withheld from now on, so Pacemaker demotes it. But first a step tries to get the
- * lease back. */
-static enum failover_result give_way(struct failover *failover,
-                                     const struct record *record,
-                                     const struct driver_status *status)
+static bool has_successor(struct situation *now)
 {
+    return failover_successor(now->failover, &now->record) ==
+           FAILOVER_ANOTHER_NODE;
+}
+
+/* The node withholds its score from now on, so Pacemaker demotes it. But first a step tries to get the
+ * lease back. */
+static enum failover_result give_way(struct situation *now)
+{
+    struct failover *failover = now->failover;
+    const struct record *record = &now->record;
     const struct record_node *own = record_get(record, failover->self);
     enum failover_result result = FAILOVER_DONE;
 
@@ -71,7 +112,7 @@ static enum failover_result give_way(struct failover *failover,
     /* The successor's commits may be waiting for this node. */
     if (!record->ending && own != NULL && own->member)
         result = failover_monitor_standby(failover);
-    else if (status->writable || own == NULL || !own->final)
+    else if (now->status.writable || own == NULL || !own->final)
         result = close_server(failover, record);
     if (result != FAILOVER_DONE)
         return result;
@@ -81,54 +122,54 @@ static enum failover_result give_way(struct failover *failover,
     return FAILOVER_WAITS;
 }
 
+static bool is_replaced(struct situation *now)
+{
+    return strcmp(now->record.primary, now->failover->self) != 0 &&
+           now->status.writable;
+}
+
+static enum failover_result close_replaced(struct situation *now)
+{
+    return close_server(now->failover, &now->record) == FAILOVER_DONE
+               ? FAILOVER_REPLACED
+               : FAILOVER_FAILED;
+}
+
+static bool needs_term(struct situation *now)
+{
+    const struct record *record = &now->record;
+    const char *self = now->failover->self;
+
+    return record->term == 0 || strcmp(record->primary, self) != 0 ||
+           record_is_final(record, record_get(record, self)) ||
+           (!now->status.writable && record->ending);
+}
+
+static enum failover_result promote(struct situation *now)
+{
+    return failover_promote(now->failover);
+}
+
+static bool is_read_only(struct situation *now)
+{
+    return !now->status.writable;
+}
+
+static enum failover_result open_server(struct situation *now)
+{
+    return failover_promote_server(now->failover, &now->record);
+}
+
+static const struct failover_row PRIMARY_ROWS[] = {
+#define ROWS_OF_PRIMARY
+#include "agents/database/flow/rows.def"
+#undef ROWS_OF_PRIMARY
+};
+
 enum failover_result failover_monitor_primary(struct failover *failover)
 {
-    struct driver_status status;
-    enum failover_result result;
-    struct record record;
-
-    /* A relay's status may have to wait for the other site. */
-    if (failover->site != NULL &&
-        failover_read_record(failover, &record) == 0 &&
-        site_is_standby(&record) &&
-        record_is_primary(&record, failover->self) && !record.ending) {
-        failover_note_row(failover, "lead-relay");
-        return failover_site_lead(failover);
-    }
-    if (failover->site != NULL) {
-        struct site_report other;
-
-        failover->site->load(failover->online_context, true, &other);
-        if (other.role == SITE_STANDBY) {
-            failover->out.relayed = other.position;
-            failover->out.beyond = other.lacks;
-        }
-    }
-    result = failover_driver_result(failover,
-                                    failover_monitor_server(failover, &status));
-    if (result != FAILOVER_DONE)
-        return result;
-    if (read_as_confirmed(failover, &record) != 0)
-        return FAILOVER_UNKNOWN;
-    if (failover_successor(failover, &record) == FAILOVER_ANOTHER_NODE) {
-        failover_note_row(failover, "give-way");
-        return give_way(failover, &record, &status);
-    }
-    if (strcmp(record.primary, failover->self) != 0 && status.writable) {
-        failover_note_row(failover, "close-replaced");
-        return close_server(failover, &record) == FAILOVER_DONE
-                   ? FAILOVER_REPLACED
-                   : FAILOVER_FAILED;
-    }
-    if (record.term == 0 || strcmp(record.primary, failover->self) != 0 ||
-        record_is_final(&record, record_get(&record, failover->self)) ||
-        (!status.writable && record.ending)) {
-        failover_note_row(failover, "promote");
-        return failover_promote(failover);
-    }
-    failover_note_row(failover, status.writable ? "keep-serving" : "open");
-    return status.writable ? failover_keep_serving(failover, &record, &status)
-                           : failover_promote_server(failover, &record);
+    return failover_walk(PRIMARY_ROWS,
+                         &(struct situation){.failover = failover});
 }
 
 /* --- standbys --- */
