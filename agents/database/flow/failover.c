@@ -21,15 +21,6 @@ void failover_explain(struct failover *failover, const char *format, ...)
     va_end(list);
 }
 
-void failover_note_row(struct failover *failover, const char *name)
-{
-    char *rows = failover->out.rows;
-    const size_t len = strlen(rows);
-
-    if (!node_list_has(rows, name))
-        snprintf(rows + len, FAILOVER_ROWS_BYTES - len, " %s", name);
-}
-
 enum failover_result failover_wait_for(struct failover *failover,
                                        const struct decision *decision)
 {
@@ -40,6 +31,15 @@ enum failover_result failover_wait_for(struct failover *failover,
 
 /* --- the table --- */
 
+static void note_row(struct failover *failover, const char *name)
+{
+    char *rows = failover->out.rows;
+    const size_t len = strlen(rows);
+
+    if (!node_list_has(rows, name))
+        snprintf(rows + len, FAILOVER_ROWS_BYTES - len, " %s", name);
+}
+
 enum failover_result failover_walk(const struct failover_row *row,
                                    struct situation *now)
 {
@@ -49,13 +49,13 @@ enum failover_result failover_walk(const struct failover_row *row,
         if (row->applies != ALWAYS && !row->applies(now))
             continue;
         if (row->kind == FAILOVER_ROW_DECIDES)
-            failover_note_row(failover, row->name);
+            note_row(failover, row->name);
         const unsigned writes = failover->out.writes;
         const enum failover_result result = row->act(now);
 
         if (row->kind == FAILOVER_ROW_PREPARES &&
             failover->out.writes != writes)
-            failover_note_row(failover, row->name);
+            note_row(failover, row->name);
         if (row->kind != FAILOVER_ROW_PREPARES || result != FAILOVER_DONE)
             return result;
     }

@@ -272,7 +272,7 @@ static bool gets_lease_to_claim(struct failover *failover,
 /* A standby names itself as the successor; the primary cancels the end of its term. Either bars
  * an earlier successor, which can begin a term only from a record that names it. Returns as a
  * store does, also if this node has no claim. *record is the current one. */
-static int claim(struct failover *failover, struct record *record)
+static int write_claim(struct failover *failover, struct record *record)
 {
     const struct failover_lease *lease = failover->mode.step;
     struct fitness_view view;
@@ -285,9 +285,6 @@ static int claim(struct failover *failover, struct record *record)
         !gets_lease_to_claim(failover, &view.record))
         return failover_read_record(failover, record);
     note_routine(lease, false);
-    failover_note_row(failover, record_is_primary(&view.record, failover->self)
-                                    ? "cancel-claim"
-                                    : "claim-lease");
     do {
         *record = view.record;
         if (record_is_primary(record, failover->self)) {
@@ -309,6 +306,13 @@ static int claim(struct failover *failover, struct record *record)
     return 0;
 }
 
+static enum failover_result claim(struct situation *now)
+{
+    now->claimed = true;
+    return write_claim(now->failover, &now->record) == 0 ? FAILOVER_DONE
+                                                         : FAILOVER_UNKNOWN;
+}
+
 /* A closed port is no sign: a successor may restart its server. */
 static bool is_target_lost(struct failover *failover,
                            const struct record *record)
@@ -324,29 +328,30 @@ static bool is_target_lost(struct failover *failover,
 }
 
 /* Pacemaker would first wait for the fencing. The old primary has every write, so it takes the
- * successor's place, which bars that node. Returns as `claim`. */
-static int abandon_move(struct failover *failover, struct record *record)
+ * successor's place, which bars that node. */
+static enum failover_result abandon_move(struct situation *now)
 {
+    struct failover *failover = now->failover;
+    struct record *record = &now->record;
     const struct failover_lease *lease = failover->mode.step;
     struct fitness_view view;
 
     failover->out.in_doubt = true;
     if (failover_read_view(failover, &view) != 0)
-        return 1;
+        return FAILOVER_UNKNOWN;
     if (failover_has_handed_over(failover, &view.record) &&
         can_open(&view.record, failover->self, &failover->policy) &&
         is_target_lost(failover, &view.record) &&
         lease->can_serve(lease->context, failover->self)) {
-        failover_note_row(failover, "abandon-move");
         *record = view.record;
         name_successor(record, failover->self);
         const int rc = failover_write_record(failover, STATE_ON_UPDATE,
                                              &view.record, record);
 
         if (rc != EAGAIN)
-            return rc;
+            return failover_write_result(rc);
     }
-    return failover_read_record(failover, record);
+    return failover_row_read(now);
 }
 
 /* --- a successor --- */
@@ -382,10 +387,11 @@ static bool is_report_late(const struct failover *failover,
            !can_open(record, failover->self, &failover->policy);
 }
 
-static enum failover_result go_ahead(struct failover *failover,
-                                     const struct failover_lease *lease,
-                                     const struct record *old)
+static enum failover_result go_ahead(struct situation *now)
 {
+    struct failover *failover = now->failover;
+    const struct failover_lease *lease = failover->mode.step;
+    const struct record *old = &now->record;
     const bool needs_lease = record_awaits_lease(old);
     enum failover_result result;
     struct record record = *old, tried;
@@ -414,10 +420,11 @@ static enum failover_result go_ahead(struct failover *failover,
 
 /* The successor's first commits wait for a standby. One that follows within the same step need
  * not connect to its server and isolate it again. */
-static enum failover_result close_and_follow(struct failover *failover,
-                                             const struct failover_lease *lease,
-                                             const struct record *old)
+static enum failover_result close_and_follow(struct situation *now)
 {
+    struct failover *failover = now->failover;
+    const struct failover_lease *lease = failover->mode.step;
+    const struct record *old = &now->record;
     enum failover_result result = failover_demote(failover, false);
     struct record record = *old;
 
@@ -437,102 +444,164 @@ static enum failover_result close_and_follow(struct failover *failover,
     return FAILOVER_DONE;
 }
 
-static enum failover_result tend_server(struct failover *failover,
-                                        bool promoted,
-                                        const struct failover_lease *lease)
-{
-    struct driver_status status;
-    struct record record;
-    bool claims = lease->vacant && !promoted;
+/* --- the rows of a step --- */
 
-    if (!claims && failover_read_record(failover, &record) != 0)
-        return FAILOVER_UNKNOWN;
-    if (promoted)
-        claims = record_awaits_lease(&record) &&
-                 record_is_primary(&record, failover->self) &&
-                 failover_monitor_server(failover, &status) == 0 &&
-                 status.writable;
-    if (claims && claim(failover, &record) != 0)
-        return FAILOVER_UNKNOWN;
-    if (!promoted && lease->managed &&
-        failover_has_handed_over(failover, &record) &&
-        abandon_move(failover, &record) != 0)
-        return FAILOVER_UNKNOWN;
-    /* The primary's clients wait for its order; and a standby must not wait for a silent source. */
-    if (claims &&
-        (promoted ? record_is_primary(&record, failover->self)
-                  : failover_may_succeed(failover, &record, lease)) &&
-        !record.ending)
-        return FAILOVER_DONE;
-    note_routine(lease, !promoted && !record.ending &&
-                            !record_is_primary(&record, failover->self));
-    /* A takeover that has begun is completed. */
-    if (!lease->managed && *record_successor(&record) == '\0')
-        return FAILOVER_DONE;
-    failover->mode.gives_up = promoted && claims;
-    if (promoted)
-        return failover_monitor_primary(failover);
-    if (!record.ending && lease->has_role &&
-        failover_successor(failover, &record) == FAILOVER_THIS_NODE &&
-        failover_monitor_server(failover, &status) == 0 && !status.writable) {
-        failover_note_row(failover, "open-ahead");
-        failover->mode.goes_ahead = true;
-        return failover_promote_server(failover, &record);
-    }
-    if (record.ending &&
-        failover_successor(failover, &record) == FAILOVER_THIS_NODE) {
-        failover_note_row(failover, "go-ahead");
-        return go_ahead(failover, lease, &record);
-    }
-    /* A monitor would first ask about the source, which may be silent. */
-    if (record.ending &&
-        state_of(&record, record_get(&record, failover->self)) ==
-            STATE_STANDBY) {
-        failover_note_row(failover, "close-and-follow");
-        return close_and_follow(failover, lease, &record);
-    }
-    failover_lease_watch(failover, &record);
-    return failover_monitor_standby(failover);
+static const struct failover_lease *lease_of(const struct situation *now)
+{
+    return now->failover->mode.step;
 }
 
-static bool serves_forbidden(const struct failover *failover, bool promoted,
-                             const struct record *before)
+static enum failover_result do_nothing(struct situation *now)
 {
-    const struct failover_lease *lease = failover->mode.step;
-
-    return lease->forbidden && lease->managed && !promoted && !before->ending &&
-           failover_successor(failover, before) == FAILOVER_THIS_NODE;
+    (void)now;
+    return FAILOVER_DONE;
 }
 
-/* The role goes first. If the report failed and the node kept the role, the next step would open the server again. */
-static enum failover_result resign(struct failover *failover)
+static bool serves_forbidden(struct situation *now)
 {
-    const struct failover_lease *lease = failover->mode.step;
+    const struct failover_lease *lease = lease_of(now);
+
+    return lease->forbidden && lease->managed && !now->promoted &&
+           !now->before->ending &&
+           failover_successor(now->failover, now->before) == FAILOVER_THIS_NODE;
+}
+
+/* The role goes first. If the report failed and the node kept the role, `open-ahead` would open the server again. */
+static enum failover_result resign(struct situation *now)
+{
+    const struct failover_lease *lease = lease_of(now);
 
     lease->resign(lease->context);
-    return failover_demote(failover, false);
+    return failover_demote(now->failover, false);
 }
+
+static enum failover_result settle_lease(struct situation *now)
+{
+    return failover_lease_settle(now->failover, lease_of(now));
+}
+
+static bool is_closed_needlessly(struct situation *now)
+{
+    return lease_of(now)->closed &&
+           failover_read_record(now->failover, &now->record) == 0 &&
+           failover_order(now->failover, &now->record, lease_of(now)) ==
+               FAILOVER_PROBE;
+}
+
+static bool has_vacancy(struct situation *now)
+{
+    return lease_of(now)->vacant && !now->promoted;
+}
+
+/* A claim reads the record by itself, and clients would wait for a second read. */
+static bool has_no_vacancy(struct situation *now)
+{
+    return !has_vacancy(now);
+}
+
+static bool is_writable_despite_claim(struct situation *now)
+{
+    return now->promoted && record_awaits_lease(&now->record) &&
+           record_is_primary(&now->record, now->failover->self) &&
+           failover_monitor_server(now->failover, &now->status) == 0 &&
+           now->status.writable;
+}
+
+static bool has_handed_over(struct situation *now)
+{
+    return !now->promoted && lease_of(now)->managed &&
+           failover_has_handed_over(now->failover, &now->record);
+}
+
+static bool has_kept_term(struct situation *now)
+{
+    const struct failover *failover = now->failover;
+
+    return now->claimed && !now->record.ending &&
+           (now->promoted
+                ? record_is_primary(&now->record, failover->self)
+                : failover_may_succeed(failover, &now->record, lease_of(now)));
+}
+
+static enum failover_result allow_interruption(struct situation *now)
+{
+    note_routine(lease_of(now),
+                 !now->promoted && !now->record.ending &&
+                     !record_is_primary(&now->record, now->failover->self));
+    return FAILOVER_DONE;
+}
+
+/* A takeover that began before the maintenance is completed, or no server would be writable until its end. */
+static bool is_left_alone(struct situation *now)
+{
+    return !lease_of(now)->managed && *record_successor(&now->record) == '\0';
+}
+
+static bool is_promoted(struct situation *now)
+{
+    return now->promoted;
+}
+
+/* If `cancel-claim` has been tried and has failed, `give-way` need not wait for it any longer. */
+static enum failover_result monitor_primary(struct situation *now)
+{
+    now->failover->mode.gives_up = now->claimed;
+    return failover_monitor_primary(now->failover);
+}
+
+static bool is_closed_in_own_term(struct situation *now)
+{
+    return !now->record.ending && lease_of(now)->has_role &&
+           failover_successor(now->failover, &now->record) ==
+               FAILOVER_THIS_NODE &&
+           failover_monitor_server(now->failover, &now->status) == 0 &&
+           !now->status.writable;
+}
+
+static enum failover_result open_ahead(struct situation *now)
+{
+    now->failover->mode.goes_ahead = true;
+    return failover_promote_server(now->failover, &now->record);
+}
+
+static bool is_successor(struct situation *now)
+{
+    return now->record.ending &&
+           failover_successor(now->failover, &now->record) ==
+               FAILOVER_THIS_NODE;
+}
+
+/* `report-for-promotion` would first ask the server about its source, and that may wait for the silent primary. */
+static bool is_standby_of_ending_term(struct situation *now)
+{
+    const struct record *record = &now->record;
+
+    return record->ending &&
+           state_of(record, record_get(record, now->failover->self)) ==
+               STATE_STANDBY;
+}
+
+static enum failover_result monitor_standby(struct situation *now)
+{
+    failover_lease_watch(now->failover, &now->record);
+    return failover_monitor_standby(now->failover);
+}
+
+static const struct failover_row STEP_ROWS[] = {
+#define ROWS_OF_STEP
+#include "agents/database/flow/rows.def"
+#undef ROWS_OF_STEP
+};
 
 enum failover_result failover_step(struct failover *failover, bool promoted,
                                    const struct failover_lease *lease,
                                    const struct record *before)
 {
-    enum failover_result result;
-    struct record record;
+    struct situation now = {
+        .failover = failover, .promoted = promoted, .before = before};
 
     failover->mode.step = lease;
-    if (serves_forbidden(failover, promoted, before)) {
-        failover_note_row(failover, "resign");
-        return resign(failover);
-    }
-    result = failover_lease_settle(failover, lease);
-    if (result != FAILOVER_DONE)
-        return result;
-    /* Clients and standbys wait for that order, which removes the filter. */
-    if (lease->closed && failover_read_record(failover, &record) == 0 &&
-        failover_order(failover, &record, lease) == FAILOVER_PROBE)
-        return FAILOVER_DONE;
-    return tend_server(failover, promoted, lease);
+    return failover_walk(STEP_ROWS, &now);
 }
 
 /* --- after a step --- */

@@ -20,9 +20,13 @@
 
 /* --- the table of rows.def --- */
 
-/* What the rows of one section know. The caller sets `failover`, and rows fill in the rest. */
+/* What the rows of one section know. The caller sets the first three, and rows fill in the rest. */
 struct situation {
     struct failover *failover;
+    bool promoted;               /* in a step: as in failover_step */
+    const struct record *before; /* likewise */
+    bool
+        claimed; /* the step has tried to claim the lease, or to cancel a claim */
     struct record record;
     struct driver_status status;
     unsigned delay_s; /* that this standby should have */
@@ -75,9 +79,6 @@ enum failover_result failover_again(enum failover_result result);
 /* Sets `why`. */
 void failover_explain(struct failover *failover, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-
-/* Adds the name to `rows`, unless it is there. */
-void failover_note_row(struct failover *failover, const char *name);
 
 /* FAILOVER_WAITS, with the decision's reason. */
 enum failover_result failover_wait_for(struct failover *failover,
