@@ -9,6 +9,11 @@
 
 /* --- both roles --- */
 
+static const struct record_node *own_entry(const struct situation *now)
+{
+    return record_get(&now->record, now->failover->self);
+}
+
 static enum failover_result ask_server(struct situation *now)
 {
     return failover_driver_result(
@@ -333,27 +338,90 @@ static bool returns_before_primary(struct failover *failover)
            own != NULL && !health_is_current(&view.health[own - record->nodes]);
 }
 
+/* --- the rows of a node that does not follow the primary --- */
+
+static enum failover_result compare_data(struct situation *now)
+{
+    const struct failover *failover = now->failover;
+    const struct record *record = &now->record;
+    const struct position *position = &now->status.position;
+    struct decision *decision = now->decision;
+
+    decision_join(record, failover->self, position,
+                  failover_site_to_relay(failover, record, position), decision);
+    if (decision->verdict == VERDICT_WAIT && decision->why[0] != '\0' &&
+        waits_in_vain(failover, record, position)) {
+        decision->verdict = VERDICT_REBUILD;
+        snprintf(decision->why, sizeof decision->why,
+                 "%s holds writes that " SITE_NODE " lacks", failover->self);
+    }
+    return FAILOVER_DONE;
+}
+
+static bool can_follow(struct situation *now)
+{
+    return now->decision->verdict == VERDICT_GO;
+}
+
+static bool needs_copy(struct situation *now)
+{
+    return now->decision->verdict == VERDICT_REBUILD ||
+           (now->status.refused && can_follow(now));
+}
+
+/* After a complete copy, the server is isolated and has data that can follow. So the monitor begins again. */
+static enum failover_result take_copy(struct situation *now)
+{
+    struct failover *failover = now->failover;
+    struct decision *decision = now->decision;
+
+    if (decision->why[0] == '\0')
+        snprintf(decision->why, sizeof decision->why,
+                 "%s cannot get its writes from the log of %s", failover->self,
+                 decision->node);
+    failover->out.reads = FAILOVER_READS_OLD;
+    return failover_again(
+        takes_turns(own_entry(now), &now->status)
+            ? failover_copy_in_turn(failover, decision, now->status.trouble)
+            : failover_copy_receive(failover, decision));
+}
+
 /* Until it replicates, a node with dropped writes reports its loss and joins again and again, which cancels
  * each change of the members. Any other would hold up the next promotion while it tries to connect. */
-static bool would_join_in_vain(struct failover *failover, const char *primary,
-                               const struct driver_status *status)
+static bool would_join_in_vain(struct situation *now)
 {
-    return (has_dropped_writes(status) || returns_before_primary(failover)) &&
-           failover->try_port(failover->online_context, primary) !=
+    struct failover *failover = now->failover;
+
+    return can_follow(now) &&
+           (has_dropped_writes(&now->status) ||
+            returns_before_primary(failover)) &&
+           failover->try_port(failover->online_context, now->decision->node) !=
                FAILOVER_PORT_OPEN;
+}
+
+static enum failover_result await_connection(struct situation *now)
+{
+    const char *trouble = now->status.trouble;
+
+    now->failover->out.state = HEALTH_STALLED;
+    failover_explain(now->failover, "no connection to %s%s%s",
+                     now->decision->node, *trouble != '\0' ? "; " : "",
+                     trouble);
+    return FAILOVER_WAITS;
 }
 
 /* A successor would need this node's report again, while it waits for a primary that hangs. The other
  * standbys must be able to take over, and to acknowledge commits if it recovers. */
-static bool would_delay_failover(struct failover *failover,
-                                 const struct record *record)
+static bool would_delay_failover(struct situation *now)
 {
+    const struct failover *failover = now->failover;
+    const struct record *record = &now->record;
     void *context = failover->online_context;
     struct health health[RECORD_NODES];
     unsigned others = 0;
 
-    if (!record_is_leased(record) ||
-        !record_is_final(record, record_get(record, failover->self)) ||
+    if (!can_follow(now) || !record_is_leased(record) ||
+        !record_is_final(record, own_entry(now)) ||
         !failover->stalls(context, record->primary) ||
         failover->store->read_health(failover->store_context, record, health) !=
             0)
@@ -370,91 +438,76 @@ static bool would_delay_failover(struct failover *failover,
     return record->acks > 0 && others >= record->acks;
 }
 
-static enum failover_result join(struct situation *now)
+static enum failover_result await_failover(struct situation *now)
+{
+    now->failover->out.in_doubt = true;
+    failover_explain(now->failover, "waiting until %s serves or is replaced",
+                     now->decision->node);
+    return FAILOVER_WAITS;
+}
+
+static enum failover_result join_primary(struct situation *now)
 {
     struct failover *failover = now->failover;
-    const struct record *record = &now->record;
     const struct driver_status *status = &now->status;
-    enum failover_result result = FAILOVER_DONE;
-    struct decision decision;
-    int rc;
+    const struct record *next = &now->decision->next;
+    const int rc =
+        failover_write_record(failover, STATE_ON_JOIN, &now->record, next);
 
-    decision_join(record, failover->self, &status->position,
-                  failover_site_to_relay(failover, record, &status->position),
-                  &decision);
-    if (decision.verdict == VERDICT_WAIT && decision.why[0] != '\0' &&
-        waits_in_vain(failover, record, &status->position)) {
-        decision.verdict = VERDICT_REBUILD;
-        snprintf(decision.why, sizeof decision.why,
-                 "%s holds writes that " SITE_NODE " lacks", failover->self);
-    }
-    if (decision.verdict == VERDICT_REBUILD ||
-        (status->refused && decision.verdict == VERDICT_GO)) {
-        if (decision.why[0] == '\0')
-            snprintf(decision.why, sizeof decision.why,
-                     "%s cannot get its writes from the log of %s",
-                     failover->self, decision.node);
-        failover->out.reads = FAILOVER_READS_OLD;
-        result =
-            takes_turns(record_get(record, failover->self), status)
-                ? failover_copy_in_turn(failover, &decision, status->trouble)
-                : failover_copy_receive(failover, &decision);
-        /* It is isolated, and now has data that can follow. */
-        return failover_again(result);
-    }
-    if (decision.verdict == VERDICT_GO &&
-        would_join_in_vain(failover, decision.node, status)) {
-        failover->out.state = HEALTH_STALLED;
-        failover_explain(failover, "no connection to %s%s%s", decision.node,
-                         status->trouble[0] != '\0' ? "; " : "",
-                         status->trouble);
-        result = FAILOVER_WAITS;
-    } else if (decision.verdict == VERDICT_GO &&
-               would_delay_failover(failover, record)) {
-        failover->out.in_doubt = true;
-        failover_explain(failover, "waiting until %s serves or is replaced",
-                         decision.node);
-        result = FAILOVER_WAITS;
-    } else if (decision.verdict == VERDICT_GO) {
-        rc = failover_write_record(failover, STATE_ON_JOIN, record,
-                                   &decision.next);
-        if (rc != 0)
-            return failover_again(failover_write_result(rc));
-        failover_lease_watch(failover, &decision.next);
-        result = start_following(
-            failover, &decision.next,
-            failover->mode.lingered && status->source[0] == '\0' &&
-                status->position.count > 0 &&
-                position_has(&record->base, &status->position));
-        if (result == FAILOVER_DONE)
-            failover->out.reads = FAILOVER_READS_GOOD;
-    } else if (!record_is_final(record, record_get(record, failover->self))) {
-        result = failover_demote(failover, false);
-    } else if (decision.why[0] != '\0') {
-        result = failover_wait_for(failover, &decision);
-    } else if (is_donor(record, failover->self) &&
-               failover_copy_can_send(record, failover->self)) {
-        result = failover_copy_send(failover, record);
-    }
+    if (rc != 0)
+        return failover_again(failover_write_result(rc));
+    failover_lease_watch(failover, next);
+    const enum failover_result result =
+        start_following(failover, next,
+                        failover->mode.lingered && status->source[0] == '\0' &&
+                            status->position.count > 0 &&
+                            position_has(&now->record.base, &status->position));
+
+    if (result == FAILOVER_DONE)
+        failover->out.reads = FAILOVER_READS_GOOD;
     return result;
 }
 
-/* Whether the change of the members can be completed without this one, whose report would cancel it. */
-static bool is_change_independent(struct failover *failover)
+static bool has_not_reported(struct situation *now)
 {
-    struct fitness_view view;
-    unsigned others = 0;
-
-    if (failover_read_view(failover, &view) != 0 || !view.record.changing)
-        return false;
-    for (size_t i = 0; i < view.record.count; i++)
-        others +=
-            view.record.nodes[i].next &&
-            members_is_awaited(&failover->policy, view.record.nodes[i].name) &&
-            strcmp(view.record.nodes[i].name, failover->self) != 0 &&
-            health_replicates(&view.health[i], &view.record);
-    return others >= view.record.next_acks;
+    return !record_is_final(&now->record, own_entry(now));
 }
+
+static enum failover_result report(struct situation *now)
+{
+    return failover_demote(now->failover, false);
+}
+
+static enum failover_result stay_isolated(struct situation *now)
+{
+    struct failover *failover = now->failover;
+
+    if (now->decision->why[0] != '\0')
+        return failover_wait_for(failover, now->decision);
+    return is_donor(&now->record, failover->self) &&
+                   failover_copy_can_send(&now->record, failover->self)
+               ? failover_copy_send(failover, &now->record)
+               : FAILOVER_DONE;
+}
+
+static const struct failover_row JOINING_ROWS[] = {
+#define ROWS_OF_JOINING
+#include "agents/database/flow/rows.def"
+#undef ROWS_OF_JOINING
+};
+
+static enum failover_result join(struct situation *now)
+{
+    struct decision decision;
+
+    now->decision = &decision;
+    const enum failover_result result = failover_walk(JOINING_ROWS, now);
+
+    now->decision = NULL;
+    return result;
+}
+
+/* --- a delayed standby --- */
 
 /* Its backlog may have writes that the new term lacks. They go before the record says that it has joined. */
 static int trim_backlog(struct failover *failover, const struct record *record,
@@ -530,11 +583,6 @@ static enum failover_result tend_delayed(struct situation *now)
 
 /* --- the rows of a node that is not promoted --- */
 
-static const struct record_node *own_entry(const struct situation *now)
-{
-    return record_get(&now->record, now->failover->self);
-}
-
 static bool serves_ahead(struct situation *now)
 {
     return now->status.writable && !now->record.ending &&
@@ -576,12 +624,7 @@ static bool has_delay(struct situation *now)
 
 static bool owes_report(struct situation *now)
 {
-    return now->record.ending && !record_is_final(&now->record, own_entry(now));
-}
-
-static enum failover_result report_for_promotion(struct situation *now)
-{
-    return failover_demote(now->failover, false);
+    return now->record.ending && has_not_reported(now);
 }
 
 /* The record counts on writes that the server has dropped, or will do so after the change in progress. */
@@ -591,6 +634,23 @@ static bool has_lost_writes(struct situation *now)
 
     return has_dropped_writes(&now->status) && own->member && !own->final &&
            (!own->unconfirmed || own->next);
+}
+
+/* Whether the change of the members can be completed without this one, whose report would cancel it. */
+static bool is_change_independent(struct failover *failover)
+{
+    struct fitness_view view;
+    unsigned others = 0;
+
+    if (failover_read_view(failover, &view) != 0 || !view.record.changing)
+        return false;
+    for (size_t i = 0; i < view.record.count; i++)
+        others +=
+            view.record.nodes[i].next &&
+            members_is_awaited(&failover->policy, view.record.nodes[i].name) &&
+            strcmp(view.record.nodes[i].name, failover->self) != 0 &&
+            health_replicates(&view.health[i], &view.record);
+    return others >= view.record.next_acks;
 }
 
 /* The record does not count on an unconfirmed standby yet, so that needs to report only before it follows again. */

@@ -29,7 +29,8 @@ struct situation {
         claimed; /* the step has tried to claim the lease, or to cancel a claim */
     struct record record;
     struct driver_status status;
-    unsigned delay_s; /* that this standby should have */
+    unsigned delay_s;          /* that this standby should have */
+    struct decision *decision; /* of decision_join */
 };
 
 enum failover_row_kind {
