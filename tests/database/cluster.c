@@ -243,14 +243,15 @@ static enum failover_result act_on(enum job job, struct failover *failover)
 
     switch (job) {
     case JOB_START:
-        result = failover_demote(failover, false);
+        result = failover_isolate_and_report(failover, false);
         return result == FAILOVER_DONE ? failover_monitor_standby(failover)
                                        : result;
     case JOB_DEMOTE:
-        return residents_hand_over(current) ? FAILOVER_DONE
-                                            : failover_demote(failover, false);
+        return residents_hand_over(current)
+                   ? FAILOVER_DONE
+                   : failover_isolate_and_report(failover, false);
     case JOB_STOP:
-        return failover_demote(failover, false);
+        return failover_isolate_and_report(failover, false);
     case JOB_NOTIFY:
         return failover_prepare(failover, cluster.chosen != NULL
                                               ? cluster.chosen->server->name

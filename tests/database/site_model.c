@@ -219,8 +219,9 @@ void model_run(struct site_node *node, enum job job)
         result = node->promoted ? failover_monitor_primary(&failover)
                                 : failover_monitor_standby(&failover);
     else
-        result = job == PROMOTE ? failover_confirm(&failover, false)
-                                : failover_demote(&failover, job == NOTIFY);
+        result = job == PROMOTE
+                     ? failover_confirm(&failover, false)
+                     : failover_isolate_and_report(&failover, job == NOTIFY);
     trace_result(&failover, result);
     if (failover_publish(&failover, node->promoted && job != DEMOTE,
                          &verdict) == FAILOVER_DONE)

@@ -299,7 +299,7 @@ enum failover_result demotion_close(struct action *action, bool runs,
             return FAILOVER_BUSY;
     }
     action_limit_progress(action, limit_ms);
-    while ((result = failover_demote(&action->failover, false)) ==
+    while ((result = failover_isolate_and_report(&action->failover, false)) ==
                FAILOVER_BUSY &&
            !record_store_is_silent() &&
            ocf_now_ms() < action->database.progress_ms)

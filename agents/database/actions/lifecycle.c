@@ -192,7 +192,7 @@ static bool is_primary_away(struct action *action)
 static enum failover_result join(struct action *action)
 {
     const enum failover_result result =
-        failover_demote(&action->failover, false);
+        failover_isolate_and_report(&action->failover, false);
 
     return result == FAILOVER_DONE && !is_primary_away(action)
                ? monitor_standby(action)
@@ -382,7 +382,8 @@ int lifecycle_stop(struct ocf *ocf)
     action.database.deadline_ms = budget_action_ms(ocf, BUDGET_STOP);
     action.database.progress_ms = action.database.deadline_ms;
     if (program.state == PROGRAM_RUNS && !halt_hung(&action)) {
-        enum failover_result result = failover_demote(&action.failover, false);
+        enum failover_result result =
+            failover_isolate_and_report(&action.failover, false);
 
         if (result != FAILOVER_DONE)
             ocf_log(ocf, LOG_WARNING,

@@ -655,7 +655,8 @@ bool failover_stays_delayed(const struct failover *failover,
 }
 
 /* Without the record, no position could be reported anyway. */
-enum failover_result failover_demote(struct failover *failover, bool ending)
+enum failover_result failover_isolate_and_report(struct failover *failover,
+                                                 bool ending)
 {
     struct record record;
 

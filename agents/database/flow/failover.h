@@ -4,13 +4,13 @@
  *   Joins the record (record.h, decision.h) with the server (driver.h). Each function is the
  *   work of one Pacemaker action:
  *
- *      failover_demote            start, stop, demote, and before any promotion: isolates
- *                                 the server and reports its position
- *      failover_promote           fetches missing writes, then makes the server writable
- *      failover_monitor_primary   keeps the set of synchronous standbys up to date
- *      failover_monitor_standby   follows the primary, after a copy if necessary
- *      failover_release           before a standby stops: commits no longer wait for it
- *      failover_publish           at the end of each: writes the health, finds the score
+ *      failover_isolate_and_report  start, stop, demote, and before any promotion: isolates
+ *                                   the server and reports its position
+ *      failover_promote             fetches missing writes, then makes the server writable
+ *      failover_monitor_primary     keeps the set of synchronous standbys up to date
+ *      failover_monitor_standby     follows the primary, after a copy if necessary
+ *      failover_release             before a standby stops: commits no longer wait for it
+ *      failover_publish             at the end of each: writes the health, finds the score
  *
  *   With failover=fast, failover_step does the same on events, and a standby may go ahead of
  *   Pacemaker. Then the record, not Pacemaker's role, says which server is writable:
@@ -202,7 +202,8 @@ enum failover_result {
 };
 
 /* `ending`: the current primary is about to be replaced. A delayed standby is only suspended. */
-enum failover_result failover_demote(struct failover *failover, bool ending);
+enum failover_result failover_isolate_and_report(struct failover *failover,
+                                                 bool ending);
 
 /* For a server that cannot start because its data are being restored: records them as
  * foreign, so that no other node is made writable in their place. FAILOVER_DONE or
@@ -219,7 +220,7 @@ enum failover_result failover_monitor_standby(struct failover *failover);
 enum failover_result failover_release(struct failover *failover);
 
 /* Pacemaker is about to promote `node`, and promotes this one. Unless that node or the primary
- * serves, these are failover_demote and failover_promote. FAILOVER_DONE of the first one
+ * serves, these are failover_isolate_and_report and failover_promote. FAILOVER_DONE of the first one
  * leaves `state` HEALTH_UNKNOWN if there was nothing to do. `again`: this server has been
  * promoted since its start, ahead of Pacemaker or forgotten by it. It then keeps its term, even if
  * it is busy. After FAILOVER_UNKNOWN, its monitor completes the confirmation. */
@@ -236,7 +237,7 @@ bool failover_another_serves(struct failover *failover);
 
 /* Begins a demotion, if Pacemaker is going to promote `node`. True: this primary has stopped
  * serving. When it has also given up its addresses, failover_hand_over lets that node go ahead.
- * Then call failover_demote, unless *demoted: it would disturb a successor that fetches. */
+ * Then call failover_isolate_and_report, unless *demoted: it would disturb a successor that fetches. */
 bool failover_drain(struct failover *failover, const char *node, bool *demoted);
 void failover_hand_over(struct failover *failover, const char *node);
 

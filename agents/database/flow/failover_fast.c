@@ -49,7 +49,7 @@ bool failover_drain(struct failover *failover, const char *node, bool *demoted)
         return false;
     if (driver->drain != NULL && driver->drain(failover->driver_context, node))
         return true;
-    *demoted = failover_demote(failover, false) == FAILOVER_DONE;
+    *demoted = failover_isolate_and_report(failover, false) == FAILOVER_DONE;
     return *demoted;
 }
 
@@ -151,7 +151,7 @@ enum failover_result failover_prepare(struct failover *failover,
         return FAILOVER_UNKNOWN;
     }
     failover_explain(failover, "Pacemaker is about to promote %s", node);
-    return failover_demote(failover, true);
+    return failover_isolate_and_report(failover, true);
 }
 
 enum failover_result failover_confirm(struct failover *failover, bool again)
@@ -400,7 +400,7 @@ static enum failover_result go_ahead(struct situation *now)
     failover->policy.despite_loss = false;
     if (!needs_lease)
         failover_lease_prepare(failover, old);
-    result = failover_demote(failover, false);
+    result = failover_isolate_and_report(failover, false);
     if (result != FAILOVER_DONE)
         return result;
     do {
@@ -425,7 +425,7 @@ static enum failover_result close_and_follow(struct situation *now)
     struct failover *failover = now->failover;
     const struct failover_lease *lease = failover->mode.step;
     const struct record *old = &now->record;
-    enum failover_result result = failover_demote(failover, false);
+    enum failover_result result = failover_isolate_and_report(failover, false);
     struct record record = *old;
 
     /* A node with the primary's role has to give up its addresses first. */
@@ -472,7 +472,7 @@ static enum failover_result resign(struct situation *now)
     const struct failover_lease *lease = lease_of(now);
 
     lease->resign(lease->context);
-    return failover_demote(now->failover, false);
+    return failover_isolate_and_report(now->failover, false);
 }
 
 static enum failover_result settle_lease(struct situation *now)

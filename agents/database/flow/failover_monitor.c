@@ -475,7 +475,7 @@ static bool has_not_reported(struct situation *now)
 
 static enum failover_result report(struct situation *now)
 {
-    return failover_demote(now->failover, false);
+    return failover_isolate_and_report(now->failover, false);
 }
 
 static enum failover_result stay_isolated(struct situation *now)
@@ -684,7 +684,7 @@ static bool is_left_behind(struct situation *now)
 static enum failover_result report_and_repeat(struct situation *now)
 {
     now->failover->out.reads = FAILOVER_READS_OLD;
-    return failover_again(failover_demote(now->failover, false));
+    return failover_again(failover_isolate_and_report(now->failover, false));
 }
 
 static bool can_keep_following(struct situation *now)

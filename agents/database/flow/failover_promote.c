@@ -132,7 +132,7 @@ static enum failover_result fetch(struct failover *failover,
         failover->policy.forgot[node - record->nodes] = true;
     else if (rc != 0)
         failover->policy.silent[node - record->nodes] = true;
-    return failover_demote(failover, true);
+    return failover_isolate_and_report(failover, true);
 }
 
 enum failover_result failover_promote_server(struct failover *failover,
@@ -298,7 +298,7 @@ enum failover_result failover_promote(struct failover *failover)
     failover->mode.chosen = true;
     failover_explain(failover,
                      "its term has ended, and Pacemaker promotes it again");
-    result = failover_demote(failover, true);
+    result = failover_isolate_and_report(failover, true);
     return result == FAILOVER_DONE ? failover_promote_reported(failover)
                                    : result;
 }

@@ -248,7 +248,7 @@ static bool is_outdone(struct failover *failover, enum failover_result *result)
         failover->policy.forgot[i] = true;
         failover->driver->fetch(failover->driver_context, node->name,
                                 &node->position);
-        *result = failover_again(failover_demote(failover, true));
+        *result = failover_again(failover_isolate_and_report(failover, true));
         return true;
     }
     *result = waits(failover, "another node of this site has newer data");
@@ -399,7 +399,7 @@ static enum failover_result relay(struct failover *failover)
     data = failover_data_of(&status);
     if (status.writable ||
         decision_is_surprised(&record, failover->self, &data))
-        return failover_again(failover_demote(failover, false));
+        return failover_again(failover_isolate_and_report(failover, false));
     if (record.site.role != SITE_STANDBY || !leads(failover, &record))
         return FAILOVER_AGAIN;
     if (is_source(&record, &other)) {
@@ -416,16 +416,16 @@ static enum failover_result relay(struct failover *failover)
             return copy(failover, &record);
         /* Without an answer, it must not go on applying what may be another history. */
         if (follows && seems == POSITION_DIVERGED && relation == POSITION_AHEAD)
-            return failover_again(failover_demote(failover, false));
+            return failover_again(failover_isolate_and_report(failover, false));
     }
     return needs_new_term(&record, &status.position)
-               ? failover_again(failover_demote(failover, false))
+               ? failover_again(failover_isolate_and_report(failover, false))
                : follow(failover, &record, &status, &other, relation);
 }
 
 /* --- taking over --- */
 
-/* Unlike failover_demote, this does not end the node's term. */
+/* Unlike failover_isolate_and_report, this does not end the node's term. */
 static enum failover_result isolate(struct failover *failover,
                                     struct driver_status *status)
 {
@@ -504,7 +504,7 @@ static enum failover_result take(struct failover *failover)
         return FAILOVER_AGAIN;
     data = failover_data_of(&status);
     if (decision_is_surprised(&view.record, failover->self, &data))
-        return failover_again(failover_demote(failover, false));
+        return failover_again(failover_isolate_and_report(failover, false));
     source = find_more(&view, &status.position, &until);
     if (source != NULL &&
         failover->driver->fetch(failover->driver_context, source, &until) ==
@@ -640,7 +640,8 @@ static enum failover_result advance(struct failover *failover,
         return begin_relay(failover, record);
     if (!leads(failover, record))
         return failover->out.writable
-                   ? failover_again(failover_demote(failover, false))
+                   ? failover_again(
+                         failover_isolate_and_report(failover, false))
                    : waits(failover, "its term is ending");
     switch (record->site.role) {
     case SITE_STANDBY:

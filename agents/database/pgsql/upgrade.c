@@ -551,7 +551,8 @@ static int run_back(const struct order_call *call)
         incident_note_closing(call->ocf, "hotwarm upgrade --back");
         role_tell(call->ocf, ROLE_CLOSING);
         action->store.deadline_ms = ocf_deadline_ms(call->ocf);
-        if (failover_demote(&action->failover, true) != FAILOVER_DONE)
+        if (failover_isolate_and_report(&action->failover, true) !=
+            FAILOVER_DONE)
             return ORDER_STEP_FAIL("the primary cannot be made read-only: put "
                                    "its node in standby");
     }
