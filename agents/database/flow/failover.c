@@ -411,7 +411,8 @@ enum failover_result failover_release(struct failover *failover)
 
 /* --- demotion --- */
 
-/* Then this standby may have the only copy of a write, and the others wait for its report. */
+/* Whether the term is ending, and its primary cannot supply its writes. Then this standby may have the only copy
+ * of a write, and the others wait for its report. */
 static bool is_primary_lost(struct failover *failover, bool ending)
 {
     struct fitness_view view;
@@ -654,7 +655,7 @@ bool failover_stays_delayed(const struct failover *failover,
            !failover_relay_copies(record);
 }
 
-/* Without the record, no position could be reported anyway. */
+/* If the record is out of reach, a delayed standby keeps its delay: it could not report its position anyway. */
 enum failover_result failover_isolate_and_report(struct failover *failover,
                                                  bool ending)
 {

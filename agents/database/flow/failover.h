@@ -25,6 +25,8 @@
  *   move, the primary names its successor (failover_hand_over), which then needs no lease. It gets one
  *   if it can, so that its own failure need not wait for Pacemaker at any time.
  *
+ *   rows.def is the table that decides what a monitor or a step does.
+ *
  *   An action that is killed leaves a record and a server from which the next one continues.
  *
  * INVARIANTS (tests/database/model runs many of them at once, and ends them anywhere)
@@ -109,11 +111,14 @@ struct failover_mode {
     bool informed;
     bool unhurried; /* no time-out of Pacemaker's limits this work */
     const struct failover_lease *step; /* within failover_step; else NULL */
-    bool goes_ahead; /* within a promotion that is not Pacemaker's */
-    bool gives_up; /* that promotion, or the primary's claim, cannot succeed */
-    bool lingered; /* the step has closed, and seen the next term begin */
-    bool confirms; /* within failover_confirm */
-    bool chosen;   /* Pacemaker promotes this node */
+    bool goes_ahead; /* a step promotes this node, and Pacemaker has not */
+    bool gives_up;   /* that promotion, or `cancel-claim`, cannot succeed */
+    bool
+        lingered; /* the step has isolated this standby, and seen the next term begin */
+    bool
+        confirms; /* within Pacemaker's promotion, even if the node serves already */
+    bool
+        chosen; /* within failover_promote: a term is to begin, on Pacemaker's choice */
 };
 
 enum { FAILOVER_ROWS_BYTES = 128 };

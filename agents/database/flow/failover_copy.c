@@ -68,7 +68,8 @@ static bool may_rewind(const struct failover *failover,
     return !position_has(&other.position, &own->position);
 }
 
-/* A server without health may only be unmonitored. */
+/* Whether that node's server answers. One without health may run although no monitor does, so its port is
+ * tried. */
 static bool answers(const struct failover *failover,
                     const struct record *record, const char *name)
 {

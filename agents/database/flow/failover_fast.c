@@ -53,7 +53,8 @@ bool failover_drain(struct failover *failover, const char *node, bool *demoted)
     return *demoted;
 }
 
-/* Its health is not asked again: the standby may have noticed that its source is gone. */
+/* The target's health is not asked again. This primary has closed since failover_drain, so the target may now
+ * report that its source is gone, and would seem unfit. */
 void failover_hand_over(struct failover *failover, const char *node)
 {
     struct record old, record;
@@ -147,7 +148,8 @@ enum failover_result failover_prepare(struct failover *failover,
             (!record.ending && failover_is_contested(failover)))
             return FAILOVER_DONE;
     } else if (*node != '\0' && !may_be_rival(failover, node)) {
-        /* That node may serve already, and no position could be reported anyway. */
+        /* The record is out of reach. This node is the chosen one, which may serve already, or it is read-only. To
+         * isolate it would only stop its service, because it could not report its position. */
         return FAILOVER_UNKNOWN;
     }
     failover_explain(failover, "Pacemaker is about to promote %s", node);
@@ -161,8 +163,9 @@ enum failover_result failover_confirm(struct failover *failover, bool again)
 
     if (failover_read_record(failover, &record) != 0)
         return FAILOVER_UNKNOWN;
-    /* It gives way, as if it had been promoted just before that happened. The successor's health says
-     * nothing: it is written after the opening, and void while that node's replica restarts. */
+    /* Another node has taken over since Pacemaker chose this one. So this node gives way, as if it had been
+     * promoted just before. The successor's port shows whether it lives, and its health does not: that is written
+     * only after the opening, and is void while the successor's replica restarts. */
     if (is_overtaken(&record, failover->self) &&
         (record.ending
              ? again
@@ -243,7 +246,8 @@ static bool is_same_succession(const struct record *a, const struct record *b)
            strcmp(record_successor(a), record_successor(b)) == 0;
 }
 
-/* It waits only in a term that is ending, and only while the successor stays the same. */
+/* Takes the lease. In a term that is ending, the present successor may hold it, so this node waits for it. It
+ * stops waiting if another node becomes the successor, or a new term begins. */
 static bool await_lease(struct failover *failover, const struct record *old)
 {
     const struct failover_lease *lease = failover->mode.step;
@@ -258,7 +262,8 @@ static bool await_lease(struct failover *failover, const struct record *old)
     return true;
 }
 
-/* A primary that cannot serve takes its lease back soon. Its offer stands all the same. */
+/* A stalled primary releases its lease, but takes it back if no standby has claimed it soon. A standby that comes
+ * too late may claim all the same, because that primary still cannot serve. */
 static bool gets_lease_to_claim(struct failover *failover,
                                 const struct record *record)
 {
@@ -313,7 +318,8 @@ static enum failover_result claim(struct situation *now)
                                                          : FAILOVER_UNKNOWN;
 }
 
-/* A closed port is no sign: a successor may restart its server. */
+/* The target of a move may restart its server to open it, which closes its port for a while. So only a port that
+ * does not answer at all shows that the target is lost. */
 static bool is_target_lost(struct failover *failover,
                            const struct record *record)
 {
@@ -327,8 +333,8 @@ static bool is_target_lost(struct failover *failover,
                FAILOVER_PORT_SILENT;
 }
 
-/* Pacemaker would first wait for the fencing. The old primary has every write, so it takes the
- * successor's place, which bars that node. */
+/* If the target of a move is lost, Pacemaker would wait for its fencing before it promotes any node. The old
+ * primary has every write, so it names itself as the successor. The target can then no longer begin a term. */
 static enum failover_result abandon_move(struct situation *now)
 {
     struct failover *failover = now->failover;
@@ -356,9 +362,9 @@ static enum failover_result abandon_move(struct situation *now)
 
 /* --- a successor --- */
 
-/* The move then continues as it does without a handover. The old primary's report may still
- * help, and Pacemaker waits for that too. So only a report in `tried`, the record before the last attempt,
- * counts. A later one starts the next step. */
+/* The target of a move cannot open, and withdraws as the successor, so that Pacemaker's promotion takes over. It
+ * does not withdraw before it has tried with the old primary's report, because that may help and Pacemaker would
+ * wait for it too. `tried` is the record before the last attempt. A later report starts the next step. */
 static void decline(struct failover *failover, const struct record *tried)
 {
     struct record old, record;
@@ -376,8 +382,9 @@ static void decline(struct failover *failover, const struct record *tried)
              EAGAIN);
 }
 
-/* A report that has missed the claimant's first step may need a restart, which Pacemaker begins only after
- * this step. The report itself starts the next one. */
+/* The claimant has waited for another node's report in an earlier step already. That node's server may need a
+ * restart, which Pacemaker begins only after this step. So the step does not wait again; the report will start the
+ * next one. */
 static bool is_report_late(const struct failover *failover,
                            const struct record *old,
                            const struct record *record)
@@ -414,12 +421,13 @@ static enum failover_result go_ahead(struct situation *now)
              !is_report_late(failover, old, &record));
     if (result == FAILOVER_WAITS && !needs_lease)
         decline(failover, &tried);
-    lease->is_prepared(lease->context, false); /* for the step's order */
+    /* The call updates `guarded` and `backed` if the filter has come meanwhile. The step's order depends on them. */
+    lease->is_prepared(lease->context, false);
     return result;
 }
 
-/* The successor's first commits wait for a standby. One that follows within the same step need
- * not connect to its server and isolate it again. */
+/* The successor's first commits wait for a standby. So this standby waits a moment for the new term, and follows
+ * within the same step. A new step would first have to connect to the server and isolate it again. */
 static enum failover_result close_and_follow(struct situation *now)
 {
     struct failover *failover = now->failover;

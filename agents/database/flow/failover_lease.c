@@ -23,7 +23,7 @@ bool failover_has_handed_over(const struct failover *failover,
            failover_successor(failover, record) == FAILOVER_ANOTHER_NODE;
 }
 
-/* A successor's members follow it by themselves. */
+/* A member that has reported will follow the successor without Pacemaker, so it already counts as a candidate. */
 static bool becomes_candidate(const struct failover *failover,
                               const struct record *record,
                               const struct record_node *node)
@@ -151,7 +151,7 @@ bool failover_urgent_order(const struct failover *failover,
         *order = FAILOVER_BARRED;
     else if (!is_order_urgent(failover, record, lease))
         return false;
-    /* That removes the filter, so the record must not come to rely on it. */
+    /* FAILOVER_IDLE removes the filter, so the rest of this step must not let the record rely on it. */
     if (*order == FAILOVER_IDLE)
         lease->guarded = lease->backed = false;
     return true;
@@ -190,7 +190,8 @@ void failover_lease_watch(const struct failover *failover,
         lease->watch(lease->context, record->term);
 }
 
-/* Otherwise a successor would have to wait for this node's restart, as would commits with sync_strict. */
+/* Whether a successor can open and commit without this node. If too many members are missing, or with sync_strict,
+ * it would have to wait for this node's restart, so going ahead would gain nothing. */
 static bool can_be_spared(struct failover *failover,
                           const struct record *record)
 {
@@ -208,7 +209,8 @@ static bool can_be_spared(struct failover *failover,
            !failover->policy.strict;
 }
 
-/* That needs no filter: a server that has restarted never opens in its old term. */
+/* A leased term otherwise needs a filter on the primary. Here it needs none, because the server has ended, and one
+ * that has restarted never opens in its old term. */
 void failover_vacate(struct failover *failover,
                      const struct failover_lease *lease)
 {

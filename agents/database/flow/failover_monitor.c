@@ -207,7 +207,8 @@ static enum failover_reads assess_reads(struct failover *failover,
                : FAILOVER_READS_AS_BEFORE;
 }
 
-/* Replication does not notice that it cannot bring the primary's imports. Returns as a store. */
+/* An import on the primary bypasses its log, so this standby would replicate without an error and still lack the
+ * data. Sets `refused` if it needs a copy for that reason. Returns as a store does. */
 static int check_imports(struct failover *failover, const struct record *record,
                          struct driver_status *status)
 {
@@ -316,14 +317,15 @@ static bool takes_turns(const struct record_node *own,
            (status->takes_turns || status->copies_in_place);
 }
 
-/* Empty and unverified data are as they were when the node joined. */
+/* Empty or unverified data do not count: the node had them when it joined, so the record knows of that loss. */
 static bool has_dropped_writes(const struct driver_status *status)
 {
     return (status->stopped || status->source[0] == '\0') &&
            status->truncated && !status->empty && !status->unverified;
 }
 
-/* As after an outage. A standby that is up to date is different: it joins, so that it can take the lease. */
+/* Whether this node has started while the primary is still down, as after an outage. A standby that was up to date
+ * a moment ago does not count: it has to join, so that it can take the lease. */
 static bool returns_before_primary(struct failover *failover)
 {
     struct fitness_view view;
@@ -410,8 +412,9 @@ static enum failover_result await_connection(struct situation *now)
     return FAILOVER_WAITS;
 }
 
-/* A successor would need this node's report again, while it waits for a primary that hangs. The other
- * standbys must be able to take over, and to acknowledge commits if it recovers. */
+/* The primary hangs. If this node joined it now, its report would be void, and a successor would have to wait for
+ * a new one. It stays away only if the other standbys can take over, and can acknowledge commits should the
+ * primary recover. */
 static bool would_delay_failover(struct situation *now)
 {
     const struct failover *failover = now->failover;
@@ -509,7 +512,8 @@ static enum failover_result join(struct situation *now)
 
 /* --- a delayed standby --- */
 
-/* Its backlog may have writes that the new term lacks. They go before the record says that it has joined. */
+/* A delayed standby's backlog may have writes that the new term lacks. It drops them before the record says that
+ * it has joined, or it would apply them later. */
 static int trim_backlog(struct failover *failover, const struct record *record,
                         struct driver_status *status)
 {
@@ -552,7 +556,8 @@ static enum failover_result join_delayed(struct situation *now)
                    : start_following(failover, &decision.next, false);
 }
 
-/* For a node that has a delay, or should have one. A report precedes its beginning, and is its end. */
+/* For a node that has a delay, or should have one. A node must have reported before its delay begins. A report
+ * also ends a delay, because the server then applies its whole backlog. */
 static enum failover_result tend_delayed(struct situation *now)
 {
     struct failover *failover = now->failover;
@@ -567,7 +572,8 @@ static enum failover_result tend_delayed(struct situation *now)
     if (record->term == 0 || record->ending ||
         !record_is_primary(record, record->primary))
         return join(now);
-    /* A driver may drop the backlog, and get it again from the primary. */
+    /* To restart replication, a driver may drop the backlog and fetch it again. So the node waits until the
+     * primary can send it. */
     if (!own->final && status->stopped &&
         failover->try_port(failover->online_context, record->primary) !=
             FAILOVER_PORT_OPEN) {

@@ -5,7 +5,8 @@
 #include "agents/database/flow/failover_steps.h"
 #include "agents/database/rules/members.h"
 
-/* A planned move must not cost what Pacemaker's promotion would keep. So it waits for that. */
+/* Whether this node goes ahead in a planned move. If it cannot keep what Pacemaker's promotion would keep, such as
+ * synchronous replication, it leaves the move to Pacemaker. */
 static bool was_handed_over(const struct failover *failover,
                             const struct record *record)
 {
@@ -187,7 +188,8 @@ static bool assume_role(struct failover *failover)
     return true;
 }
 
-/* A claimant renews no lease before this, so that it can be displaced. Returns as a store does. */
+/* A claimant begins to renew the lease only after it has begun its term. If it hangs before that, its lease ends,
+ * and another node can take its place. Returns as a store does. */
 static int begin_term(struct failover *failover, const struct record *old,
                       struct record *next)
 {

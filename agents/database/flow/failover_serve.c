@@ -101,8 +101,9 @@ static enum failover_result strengthen_sync(struct failover *failover,
         failover_write_record(failover, STATE_ON_MEMBERS, record, &next));
 }
 
-/* A successor's standbys follow it by themselves, so they may do that after its next step. So do
- * those of a primary that has cancelled a claim to its lease. */
+/* The members that have reported, and are about to follow this primary. The standbys of a successor, or of a
+ * primary that has cancelled a claim, join in steps of their own, perhaps after this one. If they did not count,
+ * the primary would give up synchronous replication meanwhile. */
 static unsigned count_joining(struct failover *failover,
                               const struct record *record)
 {
@@ -112,7 +113,8 @@ static unsigned count_joining(struct failover *failover,
     if (failover->mode.step == NULL && !failover->mode.confirms &&
         !record_is_leased(record) && *record_successor(record) == '\0')
         return 0;
-    /* An entry keeps its place in the record. After a failure, no node is absent. */
+    /* This updates `absent`, whose indices also fit `record`, because an entry keeps its place. If the read fails,
+     * `absent` stays as it was. */
     failover_read_view(failover, &view);
     for (size_t i = 0; i < record->count; i++) {
         const struct record_node *node = &record->nodes[i];
@@ -156,8 +158,9 @@ static bool is_change_stuck(struct failover *failover,
     return false;
 }
 
-/* The only standby that streams may be marked nosync. A step would then undo a monitor's
- * decision to go on alone at once. */
+/* Whether a primary without synchronous standbys stays so. The only standby that streams may be marked nosync.
+ * With such a mark only a monitor decides, because its write of the record starts a step, which would undo the
+ * decision at once. */
 static bool stays_alone(const struct failover *failover,
                         const struct record *record,
                         const struct driver_status *status)

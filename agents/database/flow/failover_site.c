@@ -465,7 +465,8 @@ static const char *find_more(const struct fitness_view *view,
     return source;
 }
 
-/* Its first commit waits for the standbys that replicate. */
+/* Makes *next the record of the site's first term as the active one. Its commits wait for the standbys that
+ * replicate now. False: the site cannot take over yet. */
 static bool plan_term(const struct fitness_view *view,
                       const struct position *own, struct record *next)
 {
@@ -521,7 +522,8 @@ static enum failover_result take(struct failover *failover)
 
 /* --- the primary --- */
 
-/* Unless the move was cancelled, or the primary replaced. Returns as a store does. */
+/* Offers the other site to take over at `last`, unless the move was cancelled or this primary replaced. Returns as
+ * a store does. */
 static int offer(struct failover *failover, const struct position *last)
 {
     struct site_report other;

@@ -3,7 +3,7 @@
  * WHAT
  *   Each file calls only those above it:
  *
- *      failover.c           the record, the server, demotion and health
+ *      failover.c           going through rows.def; the record, the server, demotion and health
  *      failover_copy.c      whole copies
  *      failover_site.c      a second site
  *      failover_lease.c     when the record relies on the lease
