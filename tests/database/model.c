@@ -241,12 +241,29 @@ static const char *play_half_fault(void)
                : "not all is well after a stall";
 }
 
+static bool has_lost_role(void)
+{
+    return !residents_has_role(
+        &cluster.nodes[servers_find(cluster.record.primary)]);
+}
+
 static bool has_resigned(void)
 {
-    const int successor = servers_find(cluster.record.primary);
+    return has_lost_role() &&
+           !servers[servers_find(cluster.record.primary)].open;
+}
 
-    return !servers[successor].open &&
-           !residents_has_role(&cluster.nodes[successor]);
+/* The role goes even while the server is too busy to report. */
+static bool resigns(void)
+{
+    struct database_server *server =
+        &servers[servers_find(cluster.record.primary)];
+
+    server->refuses = model_chance(2) == 0;
+    const bool has_lost = cluster_await(has_lost_role);
+
+    server->refuses = false;
+    return has_lost && cluster_await(has_resigned);
 }
 
 /* While a successor serves, the administrator forbids every promotion. Pacemaker demotes nobody, because it has not
@@ -263,7 +280,7 @@ static const char *forbid_successor(void)
         return "no standby goes ahead";
     cluster.faults = model_chance(2) == 0;
     cluster.forbids = true;
-    if (!cluster.faults && !cluster_await(has_resigned))
+    if (!cluster.faults && !resigns())
         return "a successor serves although no node may be promoted";
     for (int i = 0; i < 5 && cluster.faults; i++) {
         cluster_steps(STEPS / 10);
