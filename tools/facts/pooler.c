@@ -21,5 +21,6 @@ const json_t *pooler_find(const json_t *cluster, const json_t *database)
 
 const char *pooler_port(const json_t *database)
 {
-    return parameter_text(database, "pooler_port");
+    return database != NULL ? parameter_text(database, "pooler_port")
+                            : parameter_default("pgsql", "pooler_port");
 }

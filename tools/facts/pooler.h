@@ -15,6 +15,7 @@
 /* Both are resources of cluster.h. NULL: it has none. */
 const json_t *pooler_find(const json_t *cluster, const json_t *database);
 
+/* `database` is NULL for one that does not exist yet. */
 const char *pooler_port(const json_t *database);
 
 #endif
