@@ -339,10 +339,12 @@ bool cluster_is_strict(const json_t *resource)
 
 uint64_t cluster_standbys_wanted(const json_t *resource)
 {
-    const int64_t wanted = parameter_number(resource, "sync_standbys");
+    /* Also a number that the agent refuses, so that doctor can name it. */
+    const uint64_t wanted =
+        strtoull(parameter_text(resource, "sync_standbys"), NULL, 10);
 
     /* An agent without the parameter waits for one. */
-    return wanted > 0 ? (uint64_t)wanted : 1;
+    return wanted > 0 ? wanted : 1;
 }
 
 bool cluster_is_sticky(const json_t *resource)
@@ -395,7 +397,9 @@ uint64_t cluster_instances(const json_t *cluster, const json_t *resource)
 
 uint64_t cluster_expected_voters(const json_t *cluster, const json_t *resource)
 {
-    uint64_t given = (uint64_t)parameter_number(resource, "expected_voters");
+    /* Also a number that the agent refuses, so that doctor can name it. */
+    uint64_t given =
+        strtoull(parameter_text(resource, "expected_voters"), NULL, 10);
     uint64_t instances = cluster_instances(cluster, resource);
 
     return given != 0 ? given
