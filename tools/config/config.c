@@ -363,8 +363,9 @@ const struct command command_config = {
     .summary =
         "Shows or changes a database's settings, or pg_hba.conf, on all nodes.",
     .details =
-        "show [NAME...] prints the values in force; by default, of all that "
-        "the files set, without passwords. "
+        "show [NAME...] prints the values in force, without passwords; by "
+        "default, of all that "
+        "the files set. "
         "set NAME=VALUE... and reset NAME... edit the server's main "
         "configuration file. Give each value without the file's quotes.\n\n"
         "hba prints pg_hba.conf. hba add 'RULE', hba remove 'RULE', hba load "

@@ -241,11 +241,13 @@ static int show(struct job *job)
 
         ocf_one_line(buf_text(&setting->running), setting->running.len);
         config_secret_hide(buf_text(&setting->running), &shown);
+        const bool secret =
+            config_secret_is_name(setting->name) &&
+            !config_step_matches("?(on|off)", buf_text(&setting->running));
+
         if (setting->known)
             printf("%s\t%s\t%s\n", setting->name,
-                   !all ? buf_text(&setting->running)
-                   : config_secret_is_name(setting->name) ? CONFIG_SECRET_HIDDEN
-                                                          : buf_text(&shown),
+                   secret ? CONFIG_SECRET_HIDDEN : buf_text(&shown),
                    buf_text(&setting->place));
         else if (!all)
             rc = ORDER_STEP_FAIL("the server has no setting %s", setting->name);
