@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include "agents/common/as_user.h"
@@ -15,6 +16,7 @@
 #include "lib/rootpath.h"
 
 #define NEW ".hotwarm-new"
+#define ACL "system.posix_acl_access"
 
 int config_file_read(struct config_file *file)
 {
@@ -27,6 +29,11 @@ int config_file_read(struct config_file *file)
     if (rc == 0)
         rc = S_ISREG(file->is.st_mode) ? runfile_read(file->real, &file->text)
                                        : EINVAL;
+    if (rc == 0 &&
+        (file->acl_len =
+             getxattr(file->real, ACL, file->acl, sizeof file->acl)) < 0 &&
+        errno != ENODATA && errno != ENOTSUP)
+        rc = errno;
     as_user_end(&user);
     if (rc == 0 && strlen(buf_text(&file->text)) != file->text.len)
         rc = EILSEQ;
@@ -73,7 +80,10 @@ static int replace(const struct config_file *file, uid_t uid, int dir,
                    ? file->is.st_uid
                    : uid,
                file->is.st_gid) == 0 &&
-        fchmod(fd, file->is.st_mode & 0666) == 0 && fsync(fd) == 0;
+        fchmod(fd, file->is.st_mode & 0666) == 0 &&
+        (file->acl_len <= 0 ||
+         fsetxattr(fd, ACL, file->acl, (size_t)file->acl_len, 0) == 0) &&
+        fsync(fd) == 0;
     const int error = errno;
     close(fd);
     rc = as_user_begin(&user, uid, AS_USER_GROUP);

@@ -2,13 +2,14 @@
  *
  * WHAT
  *   It is read as the server's user. It is written as that user too, unless only root may write to its
- *   directory. Links stay, and so do its owner, its mode and the bytes of all other lines.
+ *   directory. Links stay, and so do its owner, its mode, its ACL and the bytes of all other lines.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_SUPPORT_CONFIG_FILE_H
 #define HOTWARM_AGENTS_DATABASE_SUPPORT_CONFIG_FILE_H
 
 #include <limits.h>
 #include <sys/stat.h>
+#include <sys/types.h>
 
 #include "agents/common/argv.h"
 #include "lib/buf.h"
@@ -19,6 +20,8 @@ struct config_file {
     bool trusted;        /* that user cannot have chosen `path` */
     char real[PATH_MAX]; /* config_file_read sets the rest */
     struct stat is;
+    char acl[4096];
+    ssize_t acl_len;
     struct buf text;
 };
 
