@@ -519,13 +519,13 @@ static bool follow_start(const struct mysql_session *session, const char *name)
            repeat_lines(session, "collation_server");
 }
 
-static int set(void *context, const struct config_setting *setting)
+static int set_one(const struct mysql_session *session, const char *word)
 {
-    struct mysql_session *session = context;
     struct mysql_conn *conn = session->conn;
-    const char *name = setting->name, *value = setting->value;
-    char included[MYSQL_PATH_BYTES];
+    const char *value = config_step_value_of(word);
+    char name[CONFIG_NAME_BYTES], included[MYSQL_PATH_BYTES];
 
+    name_of(word, name);
     if (value == NULL && mysql_paths_option(session->ocf, name, included))
         value = included;
     bool done = mysql_conn_exec(conn, "SET GLOBAL %s = %s", name,
@@ -545,6 +545,15 @@ static int set(void *context, const struct config_setting *setting)
     if (!follow_start(session, name))
         return config_step_fail("", mysql_conn_error(conn));
     settings_note_applied(session->ocf, name);
+    return 0;
+}
+
+static int set(void *session, const struct argv *words)
+{
+    for (size_t i = 0; i < words->count; i++) {
+        if (set_one(session, words->words[i]) != 0)
+            return 1;
+    }
     return 0;
 }
 

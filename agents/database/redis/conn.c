@@ -12,7 +12,8 @@
 #include "lib/ocf.h"
 #include "lib/result.h"
 
-enum { ARGS_MAX = 16 };
+/* hotwarm config sets up to 200 values at once. */
+enum { ARGS_MAX = 402 };
 
 static uint64_t command_deadline_ms(struct redis_limits limits)
 {

@@ -294,26 +294,44 @@ static int foresee(void *context, const char *path, const struct argv *names,
     return rc != 0 && ORDER_STEP_FAIL("%s", why);
 }
 
-static int set(void *context, const struct config_setting *setting)
+static void note_applied(const struct ocf *ocf, const char *name)
 {
-    struct redis_session *redis = context;
-    const char *value = setting->value;
-    struct redis_trial files = {0};
     char old[CONFIG_NAME_BYTES];
 
-    if (value == NULL) {
-        redis_config_read(redis_paths_config(redis->ocf), redis->config.uid,
-                          &files.config, files.fault);
-        value = files.config.values[REDIS_SET_APPENDONLY];
-    }
-    if (!REDIS_COMMAND(redis->conn, "CONFIG", "SET", setting->name, value))
-        return config_step_fail("", redis->conn->error);
-    settings_note_applied(redis->ocf, setting->name);
+    settings_note_applied(ocf, name);
     for (size_t i = 0; i < OLD_NAMES; i++) {
-        if (respell(setting->name, old_names[i][1], old_names[i][0], old))
-            settings_note_applied(redis->ocf, old);
+        if (respell(name, old_names[i][1], old_names[i][0], old))
+            settings_note_applied(ocf, old);
     }
-    return 0;
+}
+
+/* In one command, because a new certificate fits only its own key. Of the resets, only that of
+ * appendonly needs no restart. */
+static int set(void *context, const struct argv *words)
+{
+    struct redis_session *redis = context;
+    struct redis_trial files = {0};
+    char name[CONFIG_NAME_BYTES];
+    struct argv command = {0};
+
+    redis_config_read(redis_paths_config(redis->ocf), redis->config.uid,
+                      &files.config, files.fault);
+    ARGV_ADD(&command, "CONFIG", "SET");
+    for (size_t i = 0; i < words->count; i++) {
+        const char *value = config_step_value_of(words->words[i]);
+
+        name_of(words->words[i], name);
+        ARGV_ADD(&command, name,
+                 value != NULL ? value
+                               : files.config.values[REDIS_SET_APPENDONLY]);
+    }
+    const bool done =
+        redis_conn_ask(redis->conn, (const char *const *)command.words) != NULL;
+
+    for (size_t i = 2; done && i < command.count; i += 2)
+        note_applied(redis->ocf, command.words[i]);
+    argv_free(&command);
+    return !done && config_step_fail("", redis->conn->error);
 }
 
 static int confirm(void *context)

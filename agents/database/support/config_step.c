@@ -44,6 +44,11 @@ void config_step_name_of(const char *line, char name[CONFIG_NAME_BYTES])
         *name = (char)tolower((unsigned char)*name);
 }
 
+const char *config_step_value_of(const char *word)
+{
+    return strchr(word, '=') != NULL ? strchr(word, '=') + 1 : NULL;
+}
+
 void config_step_report(const char *check, const char *why)
 {
     printf("%s %.*s\n", check, *why != '\0' ? (int)strcspn(why, "\n") : 2,
@@ -72,8 +77,7 @@ static struct config_setting *take(struct job *job, const char *word)
     buf_free(&setting->remedy);
     buf_free(&setting->warning);
     buf_free(&setting->notes);
-    *setting = (struct config_setting){
-        .value = strchr(word, '=') != NULL ? strchr(word, '=') + 1 : NULL};
+    *setting = (struct config_setting){.value = config_step_value_of(word)};
     job->driver->name_of(word, setting->name);
     return setting;
 }
@@ -430,6 +434,42 @@ static int confirm(struct job *job)
                                         : 0;
 }
 
+/* Whether a word after this one names the present setting too. */
+static bool is_repeated(const struct job *job, const char *const *word)
+{
+    char name[CONFIG_NAME_BYTES];
+
+    while (*++word != NULL) {
+        job->driver->name_of(*word, name);
+        if (strcmp(name, job->setting.name) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* With `kept`, the saved text, it sets the values that follow that. */
+static int set(struct job *job, const char *kept)
+{
+    struct config_setting *setting = &job->setting;
+    struct argv words = {0};
+    int rc = 0;
+
+    for (const char *const *word = job->words; rc == 0 && *word != NULL;
+         word++) {
+        if (kept != NULL)
+            kept = strchr(kept, '\0') + 1;
+        rc = look(job, kept != NULL ? kept : *word);
+        if (rc == 0 && setting->known && !setting->restarts &&
+            !is_in_force(setting) && !is_repeated(job, word))
+            argv_add(&words, "%s%s", setting->name,
+                     setting->value != NULL ? setting->value - 1 : "");
+    }
+    if (rc == 0 && words.count > 0)
+        rc = job->driver->set(job->context, &words);
+    argv_free(&words);
+    return rc;
+}
+
 static int change(struct job *job, bool undoes)
 {
     const struct config_driver *driver = job->driver;
@@ -448,15 +488,8 @@ static int change(struct job *job, bool undoes)
         driver->reload != NULL ? driver->reload(job->context) : 0;
     if (driver->connect(job->context) != 0)
         return undoes ? printf("restart\n") < 0 : 1;
-    for (const char *const *word = job->words;
-         driver->set != NULL && *word != NULL; word++) {
-        kept = strchr(kept, '\0') + 1;
-        if (look(job, undoes ? kept : *word) != 0 ||
-            (job->setting.known && !job->setting.restarts &&
-             !is_in_force(&job->setting) &&
-             driver->set(job->context, &job->setting) != 0))
-            return undoes ? printf("restart\n") < 0 : 1;
-    }
+    if (driver->set != NULL && set(job, undoes ? kept : NULL) != 0)
+        return undoes ? printf("restart\n") < 0 : 1;
     return reloaded != 0 ||
            (!undoes && driver->reload != NULL && confirm(job) != 0);
 }

@@ -76,8 +76,9 @@ struct config_driver {
     /* Calls config_step_report for each check. */
     void (*log_in)(void *context);
 
-    /* Each may be NULL. `set` is for one that needs no restart. */
-    int (*set)(void *context, const struct config_setting *setting);
+    /* Each may be NULL. `set` gets all that need no restart, as NAME=VALUE or NAME, because a server may
+     * accept one only together with another. */
+    int (*set)(void *context, const struct argv *words);
     int (*reload)(void *context);
     int (*confirm)(void *context);
 };
@@ -93,6 +94,9 @@ int config_step_fail(const char *lead, const char *message);
 
 /* The line's first word, in lower case. */
 void config_step_name_of(const char *line, char name[CONFIG_NAME_BYTES]);
+
+/* Of NAME=VALUE; NULL for a reset. */
+const char *config_step_value_of(const char *word);
 
 /* fnmatch with extended patterns, in any letter case. */
 bool config_step_matches(const char *pattern, const char *text);
