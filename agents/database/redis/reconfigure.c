@@ -87,12 +87,8 @@ static void list(void *context, struct argv *lines)
     buf_free(&files.flat);
 }
 
-/* A standby ignores maxmemory, so trying it there shows nothing. */
-static const char *find_refusal(const struct redis_session *redis,
-                                const char *name, const char *value)
+static const char *find_refusal(const char *name, const char *value)
 {
-    struct redis_config wanted = {0};
-
     if (config_step_matches(AGENTS, name))
         return CONFIG_AGENTS;
     if (config_step_matches("@(dir|dbfilename|append@(dir|file)name)", name))
@@ -102,20 +98,10 @@ static const char *find_refusal(const struct redis_session *redis,
     if (strcmp(name, "min-replicas-max-lag") == 0 && atoi(value) == 0)
         return "must be above 0, or a primary that is cut off would go on "
                "taking writes";
-    if (strcmp(name, "databases") == 0 &&
-        strtoul(value, NULL, 10) < redis->info.databases)
-        return "is less than the data use";
     if (strcmp(name, "client-output-buffer-limit") == 0 &&
         !config_step_matches("normal * @(replica|slave) * pubsub *", value))
         return "needs the limits of normal, replica and pubsub, in this order";
-    snprintf(wanted.values[REDIS_SET_MAXMEMORY], REDIS_SETTING_BYTES, "%s",
-             value);
-    const uint64_t bytes = redis_config_maxmemory(&wanted);
-    return strcmp(name, "maxmemory") == 0 && bytes > 0 &&
-                   bytes < redis->info.counted_bytes + (1 << 20)
-               ? "is less than the data need, so the primary would evict keys "
-                 "or refuse writes"
-               : "";
+    return "";
 }
 
 /* At a start, these lines replace the password that requirepass has set. */
@@ -225,8 +211,7 @@ static int look(void *context, struct config_setting *setting)
     setting->restarts = *name != '\0' && strcmp(name, "appendonly") != 0 &&
                         (setting->value == NULL ||
                          strstr(redis->conn->error, "duplicate") == NULL);
-    buf_printf(&setting->refusal, "%s",
-               find_refusal(redis, name, setting->value));
+    buf_printf(&setting->refusal, "%s", find_refusal(name, setting->value));
     list(redis, &lines);
     for (size_t i = lines.count; i > 1 && setting->place.len == 0; i -= 2) {
         name_of(lines.words[i - 1], found);
@@ -242,15 +227,46 @@ static int look(void *context, struct config_setting *setting)
     return 0;
 }
 
+/* After a reset, a default or an included line counts. A standby ignores maxmemory, so trying it there
+ * shows nothing. */
+static int check_data_fit(const struct redis_session *redis, const char *path)
+{
+    const uid_t uid = redis->config.uid;
+    struct redis_config present, wanted;
+    char why[REDIS_CONFIG_WHY_BYTES];
+
+    redis_config_read(redis_paths_config(redis->ocf), uid, &present, why);
+    if (redis_config_read(path, uid, &wanted, why) != 0)
+        return config_step_fail("", why);
+    const uint64_t bytes = redis_config_maxmemory(&wanted),
+                   needed = redis->info.counted_bytes + (1 << 20),
+                   databases =
+                       strtoull(wanted.values[REDIS_SET_DATABASES], NULL, 10);
+
+    if (databases < redis->info.databases)
+        return ORDER_STEP_FAIL("databases would be %ju, which is less than the "
+                               "data use: set at least %ju",
+                               (uintmax_t)databases,
+                               (uintmax_t)redis->info.databases);
+    if (bytes > 0 && bytes < needed &&
+        bytes != redis_config_maxmemory(&present))
+        return ORDER_STEP_FAIL(
+            "maxmemory would be %s, so the primary would evict keys or refuse "
+            "writes: set at least %jumb",
+            wanted.values[REDIS_SET_MAXMEMORY], (uintmax_t)(needed >> 20) + 1);
+    return 0;
+}
+
 static int try_file(void *context, const char *path, const char *lines)
 {
     const struct redis_session *redis = context;
     char fault[REDIS_CONFIG_WHY_BYTES];
 
     (void)lines;
-    return !redis_accepted_try(redis->ocf, path, redis->database->deadline_ms,
-                               fault) &&
-           config_step_fail(NO_START, fault);
+    if (!redis_accepted_try(redis->ocf, path, redis->database->deadline_ms,
+                            fault))
+        return config_step_fail(NO_START, fault);
+    return redis->conn != NULL ? check_data_fit(redis, path) : 0;
 }
 
 struct reading {
