@@ -274,6 +274,10 @@ static void judge_losses(struct mysql_conn *conn,
                    "%s deletes older binary logs, which a restore to a point "
                    "in time may need.",
                    setting->name);
+    if (strcmp(setting->name, "plugin_load") == 0)
+        buf_printf(&setting->warning,
+                   "plugin_load cancels all earlier lines that load plugins. "
+                   "To keep those, set plugin_load_add instead.");
     if (strcmp(setting->name, "max_connections") == 0 &&
         mysql_conn_exec(conn, "SHOW GLOBAL STATUS LIKE 'Threads_connected'") &&
         wanted <= (double)mysql_conn_number(conn, "Value"))
@@ -600,6 +604,7 @@ static int run(const struct order_call *call)
                                                 .heading = "[mysqld]",
                                                 .quote = '"',
                                                 .groups = GROUPS,
+                                                .loader = "plugin_load_add",
                                                 .name_of = name_of,
                                                 .locate = locate,
                                                 .connect = connect_server,

@@ -138,6 +138,23 @@ static size_t count_rivals(struct job *job, const struct argv *lines)
     return count;
 }
 
+static bool is_loader(const struct job *job, const char *name)
+{
+    return job->driver->loader != NULL &&
+           strcmp(name, job->driver->loader) == 0;
+}
+
+/* Whether a line for the present setting stays beside the new one. */
+static bool loads_another(const struct job *job, const char *line)
+{
+    const char *value = job->setting.value, *old = line + strcspn(line, "=");
+
+    old += strspn(old, "= \t'\"");
+    return is_loader(job, job->setting.name) && value != NULL &&
+           (strcspn(old, " \t\r'\"#") != strlen(value) ||
+            strstr(old, value) != old);
+}
+
 /* The new line takes the place of the first old one that no rival follows. */
 static void edit_setting(struct job *job, const struct argv *lines)
 {
@@ -152,7 +169,8 @@ static void edit_setting(struct job *job, const struct argv *lines)
         job->driver->name_of(line, name);
         if (*line == '[' && job->driver->heading != NULL)
             ours = strstr(line, job->driver->heading) == line;
-        if (!ours || strcasecmp(name, job->setting.name) != 0) {
+        if (!ours || strcasecmp(name, job->setting.name) != 0 ||
+            loads_another(job, line)) {
             buf_printf(&job->edited, "%s\n", lines->words[i]);
         } else if (wanted && i >= free_from) {
             add_line(job, &job->edited);
@@ -266,6 +284,18 @@ static int show(struct job *job)
     buf_printf(&(job)->refusals, "%s" format,                                  \
                (job)->refusals.len > 0 ? "; " : "", __VA_ARGS__)
 
+static bool loads_plugin(const struct job *job)
+{
+    char name[CONFIG_NAME_BYTES];
+
+    for (const char *const *word = job->words; *word != NULL; word++) {
+        job->driver->name_of(*word, name);
+        if (is_loader(job, name) && config_step_value_of(*word) != NULL)
+            return true;
+    }
+    return false;
+}
+
 static bool is_refused(struct job *job, bool changed)
 {
     struct config_setting *setting = &job->setting;
@@ -295,9 +325,13 @@ static void check_setting(struct job *job, bool changed)
     const bool resets = setting->value == NULL,
                included = strstr(place, job->file.path) != place;
 
+    /* Only the trial knows the options of a new plugin. */
+    if (!setting->known && !resets && loads_plugin(job))
+        setting->known = setting->restarts = true;
     if (is_refused(job, changed))
         return;
-    if (*place != '\0' && (included || job->grouped))
+    if (*place != '\0' && (resets || !is_loader(job, name)) &&
+        (included || job->grouped))
         printf("note\t%s is also set in %s, which %s counts.\n", name,
                included ? place : "another section",
                resets ? "still" : "no longer");

@@ -54,6 +54,9 @@ struct config_driver {
      * until one has no value. */
     const char *groups, *cumulative;
 
+    /* Or NULL: the name of which each line loads one more plugin. */
+    const char *loader;
+
     /* The name in a line, as `look` wants it. */
     void (*name_of)(const char *line, char name[CONFIG_NAME_BYTES]);
 
