@@ -459,6 +459,25 @@ static void add_listed(const char *help, const char *name, struct argv *values)
     argv_add(values, "%.*s", (int)strcspn(value, "\n"), value);
 }
 
+/* Each of the two values is valid alone. */
+static int check_format(const char *help)
+{
+    struct argv values = {0};
+
+    add_listed(help, "binlog_format", &values);
+    add_listed(help, "transaction_isolation", &values);
+    const int rc =
+        config_step_matches("*( )STATEMENT", values.words[0]) &&
+        config_step_matches("*( )READ-*", values.words[1]) &&
+        ORDER_STEP_FAIL(
+            "InnoDB would take no writes with binlog_format=STATEMENT and "
+            "transaction_isolation=%s: set binlog_format=ROW",
+            values.words[1] + strspn(values.words[1], " "));
+
+    argv_free(&values);
+    return rc;
+}
+
 /* A start would replace a number that is out of range, with only a warning. */
 static int foresee(void *context, const char *path, const struct argv *names,
                    struct argv *values)
@@ -479,6 +498,9 @@ static int foresee(void *context, const char *path, const struct argv *names,
             config_step_fail(NO_START, line);
         else if (strstr(line, word) != NULL)
             rc = config_step_fail("", strstr(line, word));
+        else if (config_step_matches("@(binlog_format|transaction_isolation)",
+                                     names->words[i]))
+            rc = check_format(buf_text(&help));
         add_listed(buf_text(&help), names->words[i], values);
     }
     unlink(trial);
