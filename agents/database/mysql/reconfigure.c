@@ -31,7 +31,7 @@ static const char GROUPS[] =
 static const char AGENTS[] =
     "@(report_host|port|bind_address|socket|pid_file|datadir|@(admin|extra)_"
     "port|offline_mode|rpl_semi_sync_*|"
-    "tx_read_only|gtid_@(domain_id|*_pos|binlog_state|purged)|@(slave|replica)_"
+    "gtid_@(domain_id|*_pos|binlog_state|purged)|@(slave|replica)_"
     "net_timeout|skip_slave_start|slave_skip_errors|log_slave_updates|slave_"
     "preserve_commit_order)";
 
@@ -286,6 +286,25 @@ static void judge_losses(struct mysql_conn *conn,
                    mysql_conn_text(conn, "Value"));
 }
 
+/* The agent's own sessions have no limit. */
+static void judge_time_limit(struct config_setting *setting)
+{
+    const bool in_ms = strcmp(setting->name, "max_execution_time") == 0;
+    const double ms = atof(setting->value) * (in_ms ? 1 : 1000);
+
+    if (ms <= 0 || (!in_ms && strcmp(setting->name, "max_statement_time") != 0))
+        return;
+    if (ms < 10)
+        buf_printf(
+            &setting->refusal,
+            "would be %g ms, which is too short for any client: give it in %s",
+            ms, in_ms ? "milliseconds" : "seconds");
+    else if (ms < 1000)
+        buf_printf(&setting->warning,
+                   "%s ends all that takes longer than %g ms.", setting->name,
+                   ms);
+}
+
 /* A server without data finds none of these errors. */
 static void judge_value(const struct mysql_session *session,
                         struct config_setting *setting)
@@ -304,6 +323,7 @@ static void judge_value(const struct mysql_session *session,
     judge_choices(session->conn, setting);
     judge_access(session->conn, setting);
     judge_losses(session->conn, setting);
+    judge_time_limit(setting);
     if (config_step_matches(
             "@(tmpdir|log_error|*_log_file|log_slow_query_file)", name))
         need_directories(session->ocf, setting);
@@ -357,7 +377,12 @@ static void judge(const struct mysql_session *session,
                   strcmp(name, "plugin_load_add") != 0;
     }
     argv_free(&options);
-    if (passed)
+    if (config_step_matches("?(super_|tx_|transaction_)read_only",
+                            setting->name))
+        buf_printf(&setting->refusal,
+                   "is set by the agent for each node's role: to keep clients "
+                   "from writing, revoke their privileges on the primary");
+    else if (passed)
         buf_printf(&setting->refusal, CONFIG_AGENTS);
     else if (refusal != NULL || config_step_matches(OF_DATA, setting->name))
         buf_printf(&setting->refusal, "is not allowed, because %s",

@@ -18,14 +18,47 @@
     "SELECT subname FROM pg_subscription WHERE subenabled AND v::int < "       \
     "(SELECT count(*) + " spare " FROM pg_subscription WHERE subenabled)"
 
+#define BELOW(ms) "SELECT v || ' ms' WHERE v::int BETWEEN 1 AND " #ms " - 1"
+#define TIME_LIMIT(name)                                                       \
+    {name, BELOW(10),                                                          \
+     "is too short for any client, so give a unit, such as s or min; it "      \
+     "would be",                                                               \
+     true},                                                                    \
+    {                                                                          \
+        name, BELOW(1000), "ends all that takes longer than", false            \
+    }
+#define LACKS(names, found)                                                    \
+    "SELECT n FROM " names                                                     \
+    " n WHERE n <> '' AND NOT EXISTS (SELECT FROM " found ")"
+#define TABLESPACE "pg_tablespace WHERE lower(spcname) = lower(n)"
+#define NOT_HERE "makes statements fail in each database that lacks"
+
 /* Each query gets the new value as `v`, and lists what that would harm. */
 static const struct effect {
     const char *name, *sql, *text;
     bool refuses;
 } effects[] = {
     {"default_transaction_read_only",
-     "SELECT 'the primary would take no writes' WHERE v::bool",
-     "is not allowed", true},
+     "SELECT 'ALTER ROLE ALL SET default_transaction_read_only = on' WHERE "
+     "v::bool",
+     "in a file counts as a fault, because the primary takes no writes. For a "
+     "read-only default, run on the primary",
+     true},
+    TIME_LIMIT("statement_timeout"),
+    TIME_LIMIT("transaction_timeout"),
+    TIME_LIMIT("idle_session_timeout"),
+    TIME_LIMIT("idle_in_transaction_session_timeout"),
+    {"default_tablespace", LACKS("btrim(v)", TABLESPACE),
+     "names a tablespace that does not exist", true},
+    {"temp_tablespaces",
+     LACKS("regexp_split_to_table(v, '\"? *, *\"?|^\"|\"$')", TABLESPACE),
+     "names a tablespace that does not exist", true},
+    {"default_table_access_method", LACKS("btrim(v)", "pg_am WHERE amname = n"),
+     NOT_HERE, false},
+    {"default_text_search_config",
+     LACKS("regexp_replace(v, '^.*[.]|\"', '', 'g')",
+           "pg_ts_config WHERE lower(cfgname) = lower(n)"),
+     NOT_HERE, false},
     {"max_prepared_transactions",
      "SELECT gid FROM pg_prepared_xacts WHERE v::int < (SELECT count(*) FROM "
      "pg_prepared_xacts)",
