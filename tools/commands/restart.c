@@ -492,7 +492,7 @@ static int run_step(const struct restart *restart, size_t at)
     if (code == COMMAND_GOOD && database)
         code = await_order(restart, node);
     if (code == COMMAND_GOOD && database && restart->logins != NULL)
-        code = config_login_check(restart->logins, node, NULL);
+        code = config_login_check(restart->logins, node, NULL, NULL);
     tree_flag(step, "done", code == COMMAND_GOOD);
     return code;
 }
@@ -583,7 +583,7 @@ static int run_with_logins(struct restart restart, const struct group *group)
     }
     if (order_open(&order, restart.call, group->cluster, restart.resource,
                    "restart") == COMMAND_GOOD) {
-        config_login_prepare(&order, buf_text(&nodes));
+        config_login_prepare(&order, buf_text(&nodes), NULL);
         restart.logins = &order;
     }
     const int code = run_rounds(&restart);

@@ -300,6 +300,14 @@ static uint64_t count_unlike(const struct group *group)
     return count;
 }
 
+/* NULL for rules and for a copy. */
+static const char *const *settings_of(const struct config_change *change)
+{
+    return change->words[0] != NULL && strcmp(change->words[0], "settings") == 0
+               ? change->words + 1
+               : NULL;
+}
+
 /* What works now must still work after the change. */
 static void prepare_comparison(struct config_change *change)
 {
@@ -311,7 +319,7 @@ static void prepare_comparison(struct config_change *change)
         prepare_note(order, OF("worked", node), works(&group, node) ? "1" : "");
     prepare_note(order, UNLIKE, RULES_NUMBER(count_unlike(&group)));
     group_free(&group);
-    config_login_prepare(order, buf_text(&change->nodes));
+    config_login_prepare(order, buf_text(&change->nodes), settings_of(change));
 }
 
 /* Follows the check. All notes are stored at once. */
@@ -364,7 +372,8 @@ static int end(struct config_change *change, const char *verdict)
 static int log_in(struct config_change *change, const char *nodes,
                   json_t *result)
 {
-    const int code = config_login_check(change->order, nodes, result);
+    const int code =
+        config_login_check(change->order, nodes, settings_of(change), result);
 
     change->rejected |= code == COMMAND_FAILED;
     return code;
@@ -785,7 +794,7 @@ int config_change_copy(struct config_change *change, const char *node)
     if (change->only_checks || (code = begin_own(order)) != COMMAND_GOOD)
         return code;
     tree_string(change->result, "verdict", "unfinished");
-    config_login_prepare(order, node);
+    config_login_prepare(order, node, NULL);
     if (copy_files(change, node, true) == COMMAND_GOOD &&
         (change->no_restart ||
          (restart_standby(order->call, order->resource, node) == COMMAND_GOOD &&

@@ -17,9 +17,7 @@
 #ifndef HOTWARM_TOOLS_CONFIG_CHANGE_H
 #define HOTWARM_TOOLS_CONFIG_CHANGE_H
 
-#include "tools/order/order.h"
-
-enum { CONFIG_WORDS = 200 };
+#include "tools/config/config_login.h"
 
 struct config_change {
     struct order *order;

@@ -10,42 +10,49 @@
 
 static const struct {
     const char *name, *failure;
-} checks[] = {{"client", "a new client is refused"},
-              {"standby", "a standby cannot connect"},
-              {"write", "a new client cannot write"}};
+    bool
+        of_primary; /* a standby passes it without a try, and may become the primary */
+} checks[] = {{"client", "a new client is refused", false},
+              {"standby", "a standby cannot connect", false},
+              {"write", "a new client cannot write", true},
+              {"archive", "WAL is not archived", true}};
 
 enum { CHECKS = sizeof checks / sizeof checks[0] };
 
-static void ask(struct order *order, const char *nodes)
+static void ask(struct order *order, const char *nodes,
+                const char *const *settings)
 {
+    const char *words[CONFIG_WORDS + 4] = {"config-login", "", "settings"};
     const bool quiet = order->quiet;
 
+    for (size_t i = 0; settings != NULL && settings[i] != NULL; i++)
+        words[i + 3] = settings[i];
     order->quiet = true;
-    ORDER_STEP(order, nodes, "config-login", "", "settings");
+    order_step(order, nodes, words);
     order->quiet = quiet;
 }
 
-/* A standby passes that check without writing, and may become the primary. */
-static bool all_can_write(const struct order *order)
+static bool all_pass(const struct order *order, const char *check)
 {
     for (size_t i = 0; i < order->count; i++) {
-        if (tree_has(order->answers[i].values, "write") &&
-            !tree_is(order->answers[i].values, "write", "ok"))
+        if (tree_has(order->answers[i].values, check) &&
+            !tree_is(order->answers[i].values, check, "ok"))
             return false;
     }
     return true;
 }
 
-void config_login_prepare(struct order *order, const char *nodes)
+void config_login_prepare(struct order *order, const char *nodes,
+                          const char *const *settings)
 {
-    ask(order, nodes);
+    ask(order, nodes, settings);
     for (size_t i = 0; i < order->count; i++) {
         const struct order_answer *answer = &order->answers[i];
         struct buf passed = {0};
 
         for (size_t at = 0; at < CHECKS; at++) {
             if (tree_is(answer->values, checks[at].name, "ok") &&
-                (strcmp(checks[at].name, "write") != 0 || all_can_write(order)))
+                (!checks[at].of_primary || all_pass(order, checks[at].name)))
                 buf_printf(&passed, "%s ", checks[at].name);
         }
         tree_string(order->notes, PASSED(answer->node), buf_text(&passed));
@@ -80,11 +87,12 @@ static int judge(const struct order *order, const struct order_answer *answer,
     return COMMAND_GOOD;
 }
 
-int config_login_check(struct order *order, const char *nodes, json_t *result)
+int config_login_check(struct order *order, const char *nodes,
+                       const char *const *settings, json_t *result)
 {
     int code = COMMAND_GOOD;
 
-    ask(order, nodes);
+    ask(order, nodes, settings);
     for (size_t i = 0; code == COMMAND_GOOD && i < order->count; i++)
         code = judge(order, &order->answers[i], result);
     return code;

@@ -10,11 +10,16 @@
 
 #include "tools/order/order.h"
 
-/* Before the change. The notes are stored with the order's next one. */
-void config_login_prepare(struct order *order, const char *nodes);
+enum { CONFIG_WORDS = 200 };
+
+/* Before the change. The notes are stored with the order's next one. `settings` are the change's words,
+ * or NULL; some add a check of their own. */
+void config_login_prepare(struct order *order, const char *nodes,
+                          const char *const *settings);
 
 /* COMMAND_FAILED: a check no longer passes. COMMAND_TIMEOUT: a node does not answer. `result` gets a
  * note for each check that has failed before and still does; it may be NULL. */
-int config_login_check(struct order *order, const char *nodes, json_t *result);
+int config_login_check(struct order *order, const char *nodes,
+                       const char *const *settings, json_t *result);
 
 #endif

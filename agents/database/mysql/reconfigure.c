@@ -621,7 +621,7 @@ static int confirm(void *context)
 }
 
 /* The replication account has no privilege that would exempt it from init_connect or a limit. */
-static void log_in(void *context)
+static void log_in(void *context, const char *const *words)
 {
     const struct database *database =
         ((struct mysql_session *)context)->database;
@@ -635,6 +635,7 @@ static void log_in(void *context)
                         "AS refuses",
                         mysql_conn_is_mariadb(conn) ? "tx" : "transaction");
 
+    (void)words;
     config_step_report("client", answers        ? ""
                                  : conn != NULL ? mysql_conn_error(conn)
                                                 : failure.why);

@@ -9,6 +9,14 @@
 #include "agents/database/pgsql/pgbouncer.h"
 #include "agents/database/pgsql/standby_settings.h"
 
+enum { ARCHIVE_MS = 30000 };
+
+/* Without a command, WAL is kept on purpose. */
+#define ARCHIVES                                                               \
+    "current_setting('archive_mode') <> 'off' AND "                            \
+    "concat(current_setting('archive_command'), "                              \
+    "current_setting('archive_library', true)) <> ''"
+
 static const char AGENTS[] =
     "@(data_directory|config_file|hba_file|primary_conninfo|primary_slot_name|"
     "restore_command|"
@@ -243,8 +251,36 @@ static void await_rules(const struct pgsql_session *session)
         poll(NULL, 0, 200);
 }
 
+/* Only the archiver can try its command. The restore point gives it a file to store. A command that hangs
+ * or is not found counts no failure. */
+static const char *try_archive(struct pgsql_conn *conn)
+{
+    const uint64_t until_ms = ocf_now_ms() + ARCHIVE_MS;
+
+    if (!PGSQL_CONN_HOLDS(conn, "NOT pg_is_in_recovery() AND " ARCHIVES))
+        return "";
+    if (!pgsql_conn_query(conn, "SELECT archived_count, failed_count, "
+                                "pg_create_restore_point('hotwarm config'), "
+                                "pg_switch_wal() FROM pg_stat_get_archiver()"))
+        return pgsql_conn_error(conn);
+    const uintmax_t stored = pgsql_conn_number(conn, "archived_count"),
+                    failed = pgsql_conn_number(conn, "failed_count");
+
+    while (!PGSQL_CONN_HOLDS(
+        conn, "(pg_stat_get_archiver()).archived_count > %ju", stored)) {
+        if (PGSQL_CONN_HOLDS(conn,
+                             "(pg_stat_get_archiver()).failed_count > %ju + 2",
+                             failed))
+            return "the command fails; the server's log has its error";
+        if (ocf_now_ms() >= until_ms)
+            return "the command hangs or is not found; see the server's log";
+        poll(NULL, 0, 100);
+    }
+    return "";
+}
+
 /* The replication role is no superuser. Without the agent's options, it has a client's limits. */
-static void log_in(void *context)
+static void log_in(void *context, const char *const *words)
 {
     const struct pgsql_session *session = context;
     const char *self = session->database->self, *refuses = NULL;
@@ -272,6 +308,11 @@ static void log_in(void *context)
                                         : "");
     pgsql_libpq_close(conn);
     buf_free(&plain);
+    while (*words != NULL &&
+           !config_step_matches("archive_@(mode|command|library)?(=*)", *words))
+        words++;
+    if (*words != NULL)
+        config_step_report("archive", try_archive(session->conn));
 }
 
 static int run(const struct order_call *call)

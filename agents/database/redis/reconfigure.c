@@ -362,7 +362,7 @@ static int confirm(void *context)
 }
 
 /* It connects as a standby would. With XX, the write is checked as any other, but changes nothing. */
-static void log_in(void *context)
+static void log_in(void *context, const char *const *words)
 {
     struct redis_session *redis = context;
     const struct database *database = redis->database;
@@ -370,6 +370,7 @@ static void log_in(void *context)
     struct redis_endpoint own;
     struct redis_conn *conn = NULL;
 
+    (void)words;
     if (redis_endpoint_read(redis->conn, &redis->config, &own))
         conn = redis_conn_open_tcp(
             database_address(database, database->self), own.port,

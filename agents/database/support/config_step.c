@@ -596,7 +596,7 @@ static int run(struct job *job, const char *step)
     if (job->driver->connect(job->context) != 0)
         return 1;
     if (strcmp(step, "login") == 0)
-        return job->driver->log_in(job->context), 0;
+        return job->driver->log_in(job->context, job->words), 0;
     return strcmp(step, "show") == 0    ? show(job)
            : strcmp(step, "check") == 0 ? check(job)
            : strcmp(step, "keep") == 0  ? keep(job)

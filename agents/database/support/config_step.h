@@ -11,7 +11,8 @@
  *      config-keep      saves the file and the values in force, in STATE_DIR/RESOURCE.config
  *      config-apply     replaces the file, and changes what needs no restart
  *      config-confirm   after a restart: the server works with that file
- *      config-login     logs in over TCP. Prints "client", "standby" and "write", each with "ok" or why not
+ *      config-login     logs in over TCP. Prints "client", "standby" and "write", each with "ok" or why not.
+ *                       If a WORD concerns PostgreSQL's archive, also "archive"
  *      config-undo      as config-apply, with what was saved; also without a server
  *      config-end       removes what was saved
  *
@@ -77,7 +78,7 @@ struct config_driver {
                    struct argv *values);
 
     /* Calls config_step_report for each check. */
-    void (*log_in)(void *context);
+    void (*log_in)(void *context, const char *const *words);
 
     /* Each may be NULL. `set` gets all that need no restart, as NAME=VALUE or NAME, because a server may
      * accept one only together with another. */
