@@ -2,6 +2,9 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
+
+#include "tools/output/report.h"
 
 bool confirm_name(const struct call *call, const char *kind, const char *name)
 {
@@ -33,4 +36,10 @@ bool confirm_name(const struct call *call, const char *kind, const char *name)
 bool confirm_group(const struct call *call)
 {
     return confirm_name(call, "group", call->group);
+}
+
+bool confirm_on_terminal(const struct call *call, const char *resource)
+{
+    return !isatty(STDIN_FILENO) || !report_is_text() ||
+           confirm_name(call, "resource", resource);
 }

@@ -14,6 +14,9 @@ bool confirm_group(const struct call *call);
 /* The same for another `kind` of thing, such as "resource". */
 bool confirm_name(const struct call *call, const char *kind, const char *name);
 
+/* The same for a resource, after a warning. A script is not asked, and goes on. */
+bool confirm_on_terminal(const struct call *call, const char *resource);
+
 /* For the help of commands that ask so. */
 #define CONFIRM_HELP                                                           \
     "The command is for root. It takes the lock of the state directory; if "   \

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "lib/ocf.h"
+#include "tools/commands/confirm.h"
 #include "tools/commands/move.h"
 #include "tools/commands/move_check.h"
 #include "tools/commands/ready.h"
@@ -14,6 +15,7 @@
 #include "tools/facts/defects.h"
 #include "tools/facts/diagnose.h"
 #include "tools/facts/idle.h"
+#include "tools/facts/lines.h"
 #include "tools/facts/reports.h"
 #include "tools/facts/run.h"
 #include "tools/output/findings.h"
@@ -187,7 +189,56 @@ static void add_standbys(const struct group *group, json_t *result,
     }
 }
 
-static void make_plan(const struct group *group, const struct call *call,
+/* The primary's pending settings that its successor neither waits for nor has taken already. */
+static void list_left_behind(const struct group *group, struct buf *names)
+{
+    const char *theirs = tree_get_text(successor_of(group), "pending_settings"),
+               *rest = tree_get_text(group->primary, "pending_settings");
+    json_t *found = json_object();
+    char name[128];
+
+    reports_add_differences(group, found);
+    for (int len; sscanf(rest, "%127s%n", name, &len) == 1; rest += len) {
+        if (!lines_has_word(theirs, name) &&
+            tree_find(found, "differences", "name", name) == NULL)
+            buf_printf(names, "%s%s", names->len > 0 ? ", " : "", name);
+    }
+    json_decref(found);
+}
+
+/* Returns whether there are any. */
+static bool note_losses(const struct group *group)
+{
+    struct buf unsaved = {0}, left = {0};
+
+    reports_list_unsaved(group, &unsaved);
+    list_left_behind(group, &left);
+    const bool loses = unsaved.len + left.len > 0;
+
+    if (unsaved.len > 0)
+        cluster_note(
+            group->cluster,
+            "A restart takes back what only the running servers have: %s. To "
+            "keep a setting, first type: hotwarm config %s set NAME=VALUE",
+            buf_text(&unsaved), group->name);
+    if (strstr(buf_text(&unsaved), "user ") != NULL)
+        cluster_note(group->cluster,
+                     "To keep a user, first run ACL SAVE on each node; without "
+                     "an aclfile, CONFIG REWRITE.");
+    if (left.len > 0)
+        cluster_note(
+            group->cluster,
+            "The new primary will lack what has changed only on %s: %s. To "
+            "give it to all nodes, type: hotwarm config %s set NAME=VALUE",
+            tree_get_text(group->primary, "node"), buf_text(&left),
+            group->name);
+    buf_free(&unsaved);
+    buf_free(&left);
+    return loses;
+}
+
+/* Returns whether the restart would lose settings. */
+static bool make_plan(const struct group *group, const struct call *call,
                       json_t *result)
 {
     const char *to = tree_get_text(successor_of(group), "node");
@@ -198,7 +249,7 @@ static void make_plan(const struct group *group, const struct call *call,
     json_object_del(result, "followers");
     if (is_refused(result)) {
         check_defects(group, result);
-        return;
+        return false;
     }
     reports_inspect(group, call->run_dir, successor_of(group));
     check_defects(group, result);
@@ -214,6 +265,7 @@ static void make_plan(const struct group *group, const struct call *call,
     add_standbys(group, result, false);
     add_step(result, "switchover", to);
     add_restart(result, database_primary_or_candidate(group));
+    return note_losses(group);
 }
 
 /*
@@ -664,13 +716,16 @@ int restart_in_turn(const struct call *call, const json_t *resource,
     struct group group;
 
     group_read_now(&group, &ours, restart.name, true);
-    make_plan(&group, &ours, restart.result);
+    const bool loses = make_plan(&group, &ours, restart.result);
     restart.planned = group.tree;
     restart.guide = guide;
     int code =
         is_refused(restart.result) ? refuse(restart.result) : COMMAND_GOOD;
     if (code == COMMAND_GOOD)
         text_notes(group.cluster);
+    if (code == COMMAND_GOOD && loses && guide != NULL && guide->asks &&
+        !confirm_on_terminal(call, restart.name))
+        code = COMMAND_UNSAFE;
     if (code == COMMAND_GOOD && guide != NULL)
         code = run_rounds(&restart);
     group_free(&group);
@@ -730,8 +785,8 @@ static int restart_database(json_t *cluster, const struct call *call)
     tree_list(restart.result, "statements");
     tree_list(restart.result, "findings");
     group_read_for_restart(&group, cluster, call, restart.resource);
-    if (restart.resource != restart.replicas)
-        make_plan(&group, call, restart.result);
+    const bool loses = restart.resource != restart.replicas &&
+                       make_plan(&group, call, restart.result);
     plan_replicas(&restart, cluster);
     restart.planned = group.tree;
     bool refused = is_refused(restart.result);
@@ -740,6 +795,8 @@ static int restart_database(json_t *cluster, const struct call *call)
     report_result("restart", restart.result, print_plan);
     if (refused || call->given[OPTION_CHECK] != NULL)
         code = refused ? COMMAND_UNSAFE : COMMAND_GOOD;
+    else if (loses && !confirm_on_terminal(call, restart.name))
+        code = COMMAND_UNSAFE;
     else
         code = run_plan(&restart, &group);
     group_free(&group);
@@ -763,6 +820,9 @@ const struct command command_restart = {
         "restarted a second time. Typed as root, it also checks that a new "
         "client can "
         "still log in. The primary stays on its new node.\n\n"
+        "It names settings that the restart would lose, because only the "
+        "running servers or only the primary have them. On a terminal, it then "
+        "asks.\n\n"
         "If RESOURCE is a replica group, or the database's own group has a "
         "pending "
         "restart, each node's replica restarts too, with all its databases.\n\n"

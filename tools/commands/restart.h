@@ -13,6 +13,7 @@ struct restart_guide {
                   bool switches); /* may return RESTART_SKIP */
     int (*after)(void *context, const char *node);
     void *context;
+    bool asks; /* on a terminal, before settings are lost */
 };
 
 /* Without a guide, it only checks. COMMAND_UNSAFE: refused. */

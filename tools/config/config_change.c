@@ -195,13 +195,6 @@ static size_t show_plan(struct config_change *change)
     return count;
 }
 
-/* A script is warned, and goes on. */
-static bool is_confirmed(const struct config_change *change)
-{
-    return change->only_checks || !isatty(STDIN_FILENO) || !report_is_text() ||
-           confirm_name(change->order->call, "resource", change->order->name);
-}
-
 static int check(struct config_change *change)
 {
     struct order *order = change->order;
@@ -231,7 +224,8 @@ static int check(struct config_change *change)
         cluster_note(
             change->result,
             "The other site has its own files: type this command there too.");
-    if (warnings > 0 && !is_confirmed(change))
+    if (warnings > 0 && !change->only_checks &&
+        !confirm_on_terminal(order->call, order->name))
         return COMMAND_UNSAFE;
     if (!tree_has(change->result, "restarts"))
         return COMMAND_GOOD;
@@ -436,9 +430,10 @@ static int restart(struct config_change *change)
         !(any_is(change, "restarted") ||
           (!IS(change, UNDOES) && any_is(change, "pending"))))
         return COMMAND_GOOD;
-    return restart_in_turn(
-        change->order->call, change->order->resource,
-        &(struct restart_guide){before_restart, after_restart, change});
+    return restart_in_turn(change->order->call, change->order->resource,
+                           &(struct restart_guide){
+                               before_restart, after_restart, change,
+                               !IS(change, UNDOES) && !change->order->resumes});
 }
 
 static int undo_on(struct config_change *change, const char *node)

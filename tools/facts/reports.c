@@ -580,6 +580,23 @@ void reports_add_differences(const struct group *group, json_t *to)
     json_decref(all);
 }
 
+void reports_list_unsaved(const struct group *group, struct buf *names)
+{
+    json_t *seen = json_object();
+    char name[LINE_BYTES];
+
+    TREE_EACH (member, group->tree, "members") {
+        const char *text = stored(group, member, "settings");
+
+        while (next_line(&text, "unsaved", name)) {
+            if (json_object_get(seen, name) == NULL)
+                buf_printf(names, "%s%s", names->len > 0 ? ", " : "", name);
+            json_object_set_new_nocheck(seen, name, json_true());
+        }
+    }
+    json_decref(seen);
+}
+
 bool reports_compare_sites(json_t *result, const char *name, const char *own,
                            const char *other)
 {

@@ -104,6 +104,9 @@ void reports_add_statements(const struct group *group, json_t *to);
  * node lacks, such as one of another version, is compared among the others. */
 void reports_add_differences(const struct group *group, json_t *to);
 
+/* Appends the settings and accounts that some running server has, and its files lack; with commas. */
+void reports_list_unsaved(const struct group *group, struct buf *names);
+
 /* Adds a finding for each setting in which two sites differ, by their texts of settings. One that a
  * site lacks is left out. False: `own` has none to compare. */
 bool reports_compare_sites(json_t *result, const char *name, const char *own,

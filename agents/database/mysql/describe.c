@@ -137,6 +137,18 @@ static void add_files(const struct ocf *ocf, struct settings *settings)
     settings->has_files = true;
 }
 
+/* The agent and the server change the first ones themselves. SET PERSIST saves a value outside the files. */
+static void add_exempt(struct mysql_conn *conn, struct settings *settings)
+{
+    buf_printf(&settings->exempt, "clone_*|slave_parallel_*|system_time_zone|");
+    for (bool more =
+             !mysql_conn_is_mariadb(conn) &&
+             mysql_conn_exec(conn, "SELECT variable_name AS name FROM "
+                                   "performance_schema.persisted_variables");
+         more; more = mysql_conn_next(conn))
+        buf_printf(&settings->exempt, "%s|", mysql_conn_text(conn, "name"));
+}
+
 static void add_settings(struct mysql_conn *conn, bool writable,
                          struct details *details)
 {
@@ -163,6 +175,7 @@ static void add_settings(struct mysql_conn *conn, bool writable,
             settings_add(details->settings, name, value,
                          settings_match(plain_settings, name));
     }
+    add_exempt(conn, details->settings);
 }
 
 /*

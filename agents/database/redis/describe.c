@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "agents/database/redis/paths.h"
 #include "agents/database/redis/resync.h"
@@ -86,25 +87,62 @@ static void add_configured(void *settings, const char *name, const char *rest)
     buf_free(&value);
 }
 
+/* The agent changes them for a while. `accounts` are compared with the files one by one. */
+#define PASSING                                                                \
+    "accounts|stop-writes-on-bgsave-error|replica-@(serve-stale-data|read-"    \
+    "only|ignore-*)|shutdown-on-sigterm|"
+
+static void add_account(void *names, const char *directive, const char *rest)
+{
+    char name[REDIS_SETTING_BYTES];
+
+    if (strcasecmp(directive, "user") == 0 &&
+        redis_config_next_argument(&rest, name, sizeof name))
+        buf_printf(names, "%s ", name);
+}
+
+/* Adds those that a start would create, each followed by a blank. False: they are unknown. */
+static bool list_saved_accounts(const struct redis_session *redis,
+                                struct buf *names)
+{
+    const char *file = redis->config.values[REDIS_SET_ACLFILE];
+    char path[REDIS_PATH_BYTES], why[REDIS_CONFIG_WHY_BYTES];
+
+    redis_config_path(&redis->config, file, path, sizeof path);
+    buf_printf(names, " default ");
+    return redis_config_each(*file != '\0' ? path
+                                           : redis_paths_config(redis->ocf),
+                             redis->config.uid, add_account, names, why) == 0;
+}
+
 /* Redis does not replicate them. Their rules are left out: equal ones are listed differently by
  * each server. */
-static void add_accounts(struct redis_conn *conn, struct settings *settings)
+static void add_accounts(const struct redis_session *redis,
+                         struct settings *settings)
 {
     static const char *const own[] = {"hotwarm-agent", "hotwarm-standby-*",
                                       NULL};
-    const struct redisReply *users = REDIS_COMMAND(conn, "ACL", "USERS");
-    struct buf names = {0};
+    const struct redisReply *users = REDIS_COMMAND(redis->conn, "ACL", "USERS");
+    struct buf names = {0}, saved = {0};
+    char word[REDIS_SETTING_BYTES + 2];
 
     if (users == NULL)
         return;
+    const bool known = list_saved_accounts(redis, &saved);
+
     for (size_t i = 0; i < users->elements; i++) {
         const char *name = users->element[i]->str;
 
-        if (name != NULL && !settings_match(own, name))
-            buf_printf(&names, "%s%s", names.len > 0 ? " " : "", name);
+        if (name == NULL || settings_match(own, name))
+            continue;
+        buf_printf(&names, "%s%s", names.len > 0 ? " " : "", name);
+        snprintf(word, sizeof word, " %s ", name);
+        if (known && strstr(buf_text(&saved), word) == NULL)
+            settings_add_unsaved_account(settings, name);
     }
     settings_add(settings, "accounts", buf_text(&names), true);
     buf_free(&names);
+    buf_free(&saved);
 }
 
 static void add_settings(const struct redis_session *redis,
@@ -126,7 +164,8 @@ static void add_settings(const struct redis_session *redis,
             settings_add(settings, name, value,
                          settings_match(plain_settings, name));
     }
-    add_accounts(redis->conn, settings);
+    add_accounts(redis, settings);
+    buf_printf(&settings->exempt, PASSING);
     settings->has_files =
         redis_config_each(redis_paths_config(redis->ocf), redis->config.uid,
                           add_configured, settings, why) == 0;

@@ -26,6 +26,10 @@ enum {
 /* In the run directory: the server's pid, and a hash of each configured setting. */
 static const char started_file[] = "settings.started";
 
+/* The pid and a hash of the files. Then, for each setting in force: the hashes of its lines and
+ * of its last saved value, and "!" if it is unsaved. */
+static const char saved_file[] = "settings.saved";
+
 struct setting {
     struct setting *next;
     char name[NAME_BYTES];
@@ -103,6 +107,11 @@ void settings_add_pending(struct settings *settings, const char *name)
         buf_printf(&settings->remarks, "pending %s\n", name);
 }
 
+void settings_add_unsaved_account(struct settings *settings, const char *name)
+{
+    buf_printf(&settings->remarks, "unsaved user %.*s\n", NAME_BYTES, name);
+}
+
 void settings_add_invalid(struct settings *settings, const char *where)
 {
     buf_printf(&settings->remarks, "invalid %.*s\n", (int)strcspn(where, "\n"),
@@ -120,6 +129,7 @@ void settings_free(struct settings *settings)
             free(at);
         }
     }
+    buf_free(&settings->exempt);
     buf_free(&settings->remarks);
 }
 
@@ -287,6 +297,65 @@ static void compare_files(struct settings *settings, const struct ocf *ocf,
     free(started);
 }
 
+/* --- changes of the running server --- */
+
+/* Appends the setting's line of saved_file. After the files were `edited`, a new value is taken for the
+ * effect of that, because one line may change several settings. */
+static void judge_saved(struct settings *settings,
+                        const struct setting *running, const char *before,
+                        bool edited, struct buf *text)
+{
+    const struct setting *configured =
+        *find(&settings->configured, running->name);
+    const uint64_t lines = configured != NULL ? configured->hash : 0;
+    char lead[NAME_BYTES + 24], *rest = NULL;
+
+    const int len =
+        snprintf(lead, sizeof lead, "\n%s %" PRIx64 " ", running->name, lines);
+    const char *found = strstr(before, lead);
+    const uint64_t saved =
+        found != NULL ? strtoull(found + len, &rest, 16) : running->hash;
+    const bool unsaved =
+        saved != running->hash && (!edited || *rest == '!') &&
+        (configured == NULL || !is_same(running->value, configured->value));
+
+    buf_printf(text, "%s%" PRIx64 "%s", lead, unsaved ? saved : running->hash,
+               unsaved ? "!" : "");
+    if (unsaved)
+        buf_printf(&settings->remarks, "unsaved %s\n", running->name);
+}
+
+static void find_unsaved(struct settings *settings, const struct ocf *ocf,
+                         int server)
+{
+    char path[PROGRAM_PATH_MAX], *before = mem_calloc(1, STARTED_BYTES);
+    const struct smallfile_dir dir = {.path = path};
+    struct buf text = {0}, exempt = {0};
+    uint64_t files = 0;
+
+    program_dir(ocf, path);
+    if (!smallfile_read(&dir, saved_file, before, STARTED_BYTES) ||
+        strtol(before, NULL, 10) != server)
+        *before = '\0';
+    for (const struct setting *at = settings->configured; at != NULL;
+         at = at->next)
+        files += at->hash;
+    buf_printf(&text, "%d %" PRIx64, server, files);
+    const bool edited = strstr(before, buf_text(&text)) != before;
+
+    buf_printf(&exempt, "@(%s)", buf_text(&settings->exempt));
+    for (const struct setting *at = settings->running; at != NULL;
+         at = at->next) {
+        if (fnmatch(buf_text(&exempt), at->name, FNM_EXTMATCH) != 0)
+            judge_saved(settings, at, before, edited, &text);
+    }
+    if (strcmp(before, buf_text(&text)) != 0)
+        smallfile_write(&dir, saved_file, buf_text(&text));
+    buf_free(&exempt);
+    buf_free(&text);
+    free(before);
+}
+
 void settings_print(struct settings *settings, const struct ocf *ocf,
                     int server, struct buf *text)
 {
@@ -301,7 +370,9 @@ void settings_print(struct settings *settings, const struct ocf *ocf,
             print_hidden(at, key, text);
     }
     explicit_bzero(key, sizeof key);
-    if (settings->has_files)
+    if (settings->has_files) {
         compare_files(settings, ocf, server);
+        find_unsaved(settings, ocf, server);
+    }
     buf_bytes(text, settings->remarks.data, settings->remarks.len);
 }

@@ -7,11 +7,13 @@
  *      setting archive_command (hidden:Xq3/81Lm)     equal values have equal digests
  *      as_primary max_connections 80                 what the two sites compare
  *      pending max_connections                       a restart would change it
+ *      unsaved maxmemory                             a restart would take it back
  *      invalid /etc/postgresql.conf line 7           a start would fail
  *
  *   A server that cannot tell what a restart would change has its files read instead. A
  *   setting is then pending if the files have changed it since the server's first monitor,
- *   and the server does not run with the new value.
+ *   and the server does not run with the new value. It is unsaved if the server's value has changed
+ *   since then, and the files have not.
  *
  * INVARIANTS (tests/ocf/run-details)
  *   A value is shown only if it is a number or a flag, or the driver calls it plain; and never
@@ -33,6 +35,8 @@
 struct settings {
     struct setting *running, *configured; /* lists, in the order of addition */
     bool has_files; /* set by the driver: `configured` is complete */
+    struct buf
+        exempt; /* set by the driver: patterns of names that are never unsaved, each followed by | */
     struct buf remarks;
 };
 
@@ -54,6 +58,7 @@ void settings_add_configured(struct settings *settings, const char *name,
 
 /* For a server that knows these itself. */
 void settings_add_pending(struct settings *settings, const char *name);
+void settings_add_unsaved_account(struct settings *settings, const char *name);
 void settings_add_invalid(struct settings *settings, const char *where);
 
 /* The server has been given the value that the files have now, in whichever spelling. */

@@ -29,6 +29,7 @@
  *   reopened          action         when the primary's filter was last known to be closed
  *   unanswered        halt           since when the server is silent; until it answers or starts
  *   settings.started  settings       the settings at the server's start; until the next start
+ *   settings.saved    settings       the last values in force that the files had too; likewise
  *   inspection        checkup        each precondition's last result; until the next
  *   defects           checkup        those that do not hold, for every action's health; likewise
  *   inspected         PostgreSQL     a note: which databases to check first; until the next check
