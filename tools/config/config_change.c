@@ -707,6 +707,38 @@ static const char *const *copied_files(const struct order *order)
     return tree_is(order->resource, "agent", "pgsql") ? verbs : verbs + 1;
 }
 
+/* Included files and ALTER SYSTEM are not copied. */
+static void note_uncopied(struct config_change *change)
+{
+    const struct order *order = change->order;
+    json_t *found = json_object();
+    struct buf names = {0};
+    struct group group;
+
+    group_read_now(&group, order->call, order->name, false);
+    reports_refresh(&group, order->call->run_dir, true);
+    reports_add_differences(&group, found);
+    TREE_EACH (setting, found, "differences") {
+        const json_t *ours = tree_find(setting, "values", "node",
+                                       order_noted(order, CONFIG_COPY)),
+                     *theirs =
+                         tree_find(setting, "values", "node", change->primary);
+
+        if (ours != NULL && theirs != NULL &&
+            !tree_is(ours, "text", tree_get_text(theirs, "text")))
+            buf_printf(&names, " %s", tree_get_text(setting, "name"));
+    }
+    if (names.len > 0)
+        cluster_note(change->result,
+                     "Only the main file was copied, and these still differ "
+                     "from the primary's:%s. To give all nodes one value, "
+                     "type: hotwarm config %s set NAME=VALUE",
+                     buf_text(&names), order->name);
+    buf_free(&names);
+    group_free(&group);
+    json_decref(found);
+}
+
 /* Unless it `writes`, it checks them, and notes the node's own files. A repetition has those already. */
 static int copy_files(struct config_change *change, const char *node,
                       bool writes)
@@ -795,8 +827,11 @@ int config_change_copy(struct config_change *change, const char *node)
          (restart_standby(order->call, order->resource, node) == COMMAND_GOOD &&
           ORDER_STEP(order, node, "config-confirm", "", "settings") ==
               COMMAND_GOOD &&
-          log_in(change, node, change->result) == COMMAND_GOOD)))
+          log_in(change, node, change->result) == COMMAND_GOOD))) {
+        if (!change->no_restart)
+            note_uncopied(change);
         return end(change, "done");
+    }
     if (!move_is_interrupted())
         config_change_undo_copy(change);
     return COMMAND_FAILED;
