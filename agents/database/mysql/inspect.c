@@ -384,7 +384,8 @@ static bool check_engines(const struct check *check)
                "recovery')) AS text FROM information_schema.tables WHERE "
                "table_schema NOT IN ('mysql', 'sys', 'information_schema', "
                "'performance_schema') AND table_type='BASE TABLE' AND engine "
-               "IN ('MEMORY', 'MyISAM', 'CSV', 'ARCHIVE') LIMIT 3");
+               "IN ('MEMORY', 'MyISAM', 'CSV', 'ARCHIVE') ORDER BY "
+               "engine<>'MEMORY' LIMIT 3");
 }
 
 static bool check_keys(const struct check *check)
