@@ -206,6 +206,21 @@ static void list_left_behind(const struct group *group, struct buf *names)
     json_decref(found);
 }
 
+/* Their owners have chosen that, so a note suffices. */
+static void note_emptied_tables(const struct group *group)
+{
+    TREE_EACH (defect, group->primary, "defects") {
+        const char *text = tree_get_text(defect, "text");
+
+        if (tree_is(defect, "code",
+                    precondition_rows[PRECONDITION_PGSQL_UNLOGGED].code) ||
+            (tree_is(defect, "code",
+                     precondition_rows[PRECONDITION_MYSQL_ENGINES].code) &&
+             strstr(text, "the MEMORY ") == text))
+            cluster_note(group->cluster, "This restart loses rows: %s.", text);
+    }
+}
+
 /* Returns whether there are any. */
 static bool note_losses(const struct group *group)
 {
@@ -265,6 +280,7 @@ static bool make_plan(const struct group *group, const struct call *call,
     add_standbys(group, result, false);
     add_step(result, "switchover", to);
     add_restart(result, database_primary_or_candidate(group));
+    note_emptied_tables(group);
     return note_losses(group);
 }
 
