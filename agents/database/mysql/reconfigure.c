@@ -46,6 +46,18 @@ static const char AT_START[] =
     "@(slave_*|replica_*|binlog_format|event_scheduler|" MYSQL_TRUST
     "|innodb_buffer_pool_size|ssl_*|tls_*|plugin_load?(_add))";
 
+/* A start derives their defaults from other settings, and SET GLOBAL = DEFAULT does not. */
+static const char DERIVED[] = "@(@(thread|host)_cache_size|table_definition_"
+                              "cache|innodb_io_capacity_max)";
+
+/* Options that are no variables. */
+static const char ONLY_OPTIONS[] =
+    "@(plugin_load?(_add)|transaction_isolation|performance_schema_@("
+    "instrument|consumer_*)|character_set_client_handshake)";
+
+static const char ADDITIVE[] =
+    "@(plugin_load_add|performance_schema_instrument)";
+
 static void name_of(const char *line, char name[CONFIG_NAME_BYTES])
 {
     char word[CONFIG_NAME_BYTES];
@@ -411,16 +423,16 @@ static int look(void *context, struct config_setting *setting)
             mysql_conn_quote(conn, zone ? "time_zone" : setting->name)))
         return mysql_session_fail(session, "cannot read the settings");
     buf_printf(&setting->running, "%s", mysql_conn_text(conn, "Value"));
-    setting->known =
-        *mysql_conn_text(conn, "Variable_name") != '\0' ||
-        config_step_matches("@(plugin_load?(_add)|transaction_isolation)",
-                            setting->name);
+    setting->known = *mysql_conn_text(conn, "Variable_name") != '\0' ||
+                     config_step_matches(ONLY_OPTIONS, setting->name);
     /* The statement changes nothing, and fails in another way for one that is only global. MariaDB counts
      * each user's connections only if it has started with a limit. */
     setting->restarts =
         setting->known &&
         (strcmp(mysql_conn_text(conn, "Variable_name"), setting->name) != 0 ||
          config_step_matches(AT_START, setting->name) ||
+         (setting->value == NULL &&
+          config_step_matches(DERIVED, setting->name)) ||
          (strcmp(setting->name, "max_user_connections") == 0 &&
           strcmp(buf_text(&setting->running), "0") == 0) ||
          (!mysql_conn_exec(conn, "SET SESSION %s = NULL + 0.5e0",
@@ -652,7 +664,8 @@ static int run(const struct order_call *call)
                                                 .heading = "[mysqld]",
                                                 .quote = '"',
                                                 .groups = GROUPS,
-                                                .loader = "plugin_load_add",
+                                                .additive = ADDITIVE,
+                                                .loaders = "plugin_load?(_add)",
                                                 .name_of = name_of,
                                                 .locate = locate,
                                                 .connect = connect_server,

@@ -138,19 +138,19 @@ static size_t count_rivals(struct job *job, const struct argv *lines)
     return count;
 }
 
-static bool is_loader(const struct job *job, const char *name)
+static bool is_among(const char *pattern, const char *name)
 {
-    return job->driver->loader != NULL &&
-           strcmp(name, job->driver->loader) == 0;
+    return pattern != NULL && config_step_matches(pattern, name);
 }
 
 /* Whether a line for the present setting stays beside the new one. */
-static bool loads_another(const struct job *job, const char *line)
+static bool adds_another(const struct job *job, const char *line)
 {
     const char *value = job->setting.value, *old = line + strcspn(line, "=");
 
     old += strspn(old, "= \t'\"");
-    return is_loader(job, job->setting.name) && value != NULL &&
+    return is_among(job->driver->additive, job->setting.name) &&
+           value != NULL &&
            (strcspn(old, " \t\r'\"#") != strlen(value) ||
             strstr(old, value) != old);
 }
@@ -170,7 +170,7 @@ static void edit_setting(struct job *job, const struct argv *lines)
         if (*line == '[' && job->driver->heading != NULL)
             ours = strstr(line, job->driver->heading) == line;
         if (!ours || strcasecmp(name, job->setting.name) != 0 ||
-            loads_another(job, line)) {
+            adds_another(job, line)) {
             buf_printf(&job->edited, "%s\n", lines->words[i]);
         } else if (wanted && i >= free_from) {
             add_line(job, &job->edited);
@@ -290,7 +290,8 @@ static bool loads_plugin(const struct job *job)
 
     for (const char *const *word = job->words; *word != NULL; word++) {
         job->driver->name_of(*word, name);
-        if (is_loader(job, name) && config_step_value_of(*word) != NULL)
+        if (is_among(job->driver->loaders, name) &&
+            config_step_value_of(*word) != NULL)
             return true;
     }
     return false;
@@ -330,7 +331,7 @@ static void check_setting(struct job *job, bool changed)
         setting->known = setting->restarts = true;
     if (is_refused(job, changed))
         return;
-    if (*place != '\0' && (resets || !is_loader(job, name)) &&
+    if (*place != '\0' && (resets || !is_among(job->driver->additive, name)) &&
         (included || job->grouped))
         printf("note\t%s is also set in %s, which %s counts.\n", name,
                included ? place : "another section",

@@ -55,8 +55,8 @@ struct config_driver {
      * until one has no value. */
     const char *groups, *cumulative;
 
-    /* Or NULL: the name of which each line loads one more plugin. */
-    const char *loader;
+    /* The same: the names whose lines all count, and those of them that load a plugin. */
+    const char *additive, *loaders;
 
     /* The name in a line, as `look` wants it. */
     void (*name_of)(const char *line, char name[CONFIG_NAME_BYTES]);
