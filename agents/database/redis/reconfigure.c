@@ -227,48 +227,6 @@ static int look(void *context, struct config_setting *setting)
     return 0;
 }
 
-/* After a reset, a default or an included line counts. A standby ignores maxmemory, so trying it there
- * shows nothing. */
-static int check_data_fit(const struct redis_session *redis, const char *path)
-{
-    const uid_t uid = redis->config.uid;
-    struct redis_config present, wanted;
-    char why[REDIS_CONFIG_WHY_BYTES];
-
-    redis_config_read(redis_paths_config(redis->ocf), uid, &present, why);
-    if (redis_config_read(path, uid, &wanted, why) != 0)
-        return config_step_fail("", why);
-    const uint64_t bytes = redis_config_maxmemory(&wanted),
-                   needed = redis->info.counted_bytes + (1 << 20),
-                   databases =
-                       strtoull(wanted.values[REDIS_SET_DATABASES], NULL, 10);
-
-    if (databases < redis->info.databases)
-        return ORDER_STEP_FAIL("databases would be %ju, which is less than the "
-                               "data use: set at least %ju",
-                               (uintmax_t)databases,
-                               (uintmax_t)redis->info.databases);
-    if (bytes > 0 && bytes < needed &&
-        bytes != redis_config_maxmemory(&present))
-        return ORDER_STEP_FAIL(
-            "maxmemory would be %s, so the primary would evict keys or refuse "
-            "writes: set at least %jumb",
-            wanted.values[REDIS_SET_MAXMEMORY], (uintmax_t)(needed >> 20) + 1);
-    return 0;
-}
-
-static int try_file(void *context, const char *path, const char *lines)
-{
-    const struct redis_session *redis = context;
-    char fault[REDIS_CONFIG_WHY_BYTES];
-
-    (void)lines;
-    if (!redis_accepted_try(redis->ocf, path, redis->database->deadline_ms,
-                            fault))
-        return config_step_fail(NO_START, fault);
-    return redis->conn != NULL ? check_data_fit(redis, path) : 0;
-}
-
 struct reading {
     const char *name;
     struct buf value;
@@ -290,6 +248,66 @@ static void read_directive(void *context, const char *directive,
             buf_reset(&reading->value);
         buf_printf(&reading->value, "%s ", word);
     }
+}
+
+/* Whether the server may evict any key with that file, as a cache does. */
+static bool is_cache(const char *path, uid_t uid)
+{
+    struct reading policy = {.name = "maxmemory-policy"};
+    char why[REDIS_CONFIG_WHY_BYTES];
+
+    redis_config_each(path, uid, read_directive, &policy, why);
+    const bool evicts =
+        config_step_matches("allkeys-*", buf_text(&policy.value));
+
+    buf_free(&policy.value);
+    return evicts;
+}
+
+/* After a reset, a default or an included line counts. A standby ignores maxmemory, so trying it there
+ * shows nothing. */
+static int check_data_fit(const struct redis_session *redis, const char *path)
+{
+    const uid_t uid = redis->config.uid;
+    struct redis_config present, wanted;
+    char why[REDIS_CONFIG_WHY_BYTES];
+
+    redis_config_read(redis_paths_config(redis->ocf), uid, &present, why);
+    if (redis_config_read(path, uid, &wanted, why) != 0)
+        return config_step_fail("", why);
+    const uint64_t bytes = redis_config_maxmemory(&wanted),
+                   needed = redis->info.counted_bytes + (1 << 20),
+                   databases =
+                       strtoull(wanted.values[REDIS_SET_DATABASES], NULL, 10);
+
+    if (databases < redis->info.databases)
+        return ORDER_STEP_FAIL("databases would be %ju, which is less than the "
+                               "data use: set at least %ju",
+                               (uintmax_t)databases,
+                               (uintmax_t)redis->info.databases);
+    if (bytes == 0 || bytes >= needed ||
+        bytes == redis_config_maxmemory(&present))
+        return 0;
+    if (is_cache(path, uid))
+        return printf("warning\tmaxmemory is less than the data need, so the "
+                      "primary evicts keys at once.\n") < 0;
+    return ORDER_STEP_FAIL("maxmemory would be %s, so the primary would evict "
+                           "keys or refuse writes: set at least %jumb, or for "
+                           "a cache also maxmemory-policy=allkeys-lru",
+                           wanted.values[REDIS_SET_MAXMEMORY],
+                           (uintmax_t)(needed >> 20) + 1);
+}
+
+static int try_file(void *context, const char *path, const char *lines)
+{
+    const struct redis_session *redis = context;
+    char fault[REDIS_CONFIG_WHY_BYTES];
+
+    (void)lines;
+    if (!redis_accepted_try(redis->ocf, path, redis->database->deadline_ms,
+                            fault))
+        return config_step_fail(NO_START, fault);
+    return redis->conn != NULL ? check_data_fit(redis, path) : 0;
 }
 
 static int foresee(void *context, const char *path, const struct argv *names,
