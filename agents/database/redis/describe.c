@@ -49,6 +49,7 @@ static const char *const plain_settings[] = {"*-policy",
                                              "client-output-buffer-limit",
                                              "enable-*",
                                              "repl-diskless-load",
+                                             "repl-backlog-size",
                                              "shutdown-on-*",
                                              "oom-score-*",
                                              "tls-protocols",
@@ -158,6 +159,10 @@ static void add_settings(const struct redis_session *redis,
         const char *name = all->element[i]->str;
         const char *value = all->element[i + 1]->str;
 
+        /* The agent derives it at the start from maxmemory, which may have changed since. */
+        if (name != NULL && strcmp(name, "repl-backlog-size") == 0 &&
+            *redis->config.values[REDIS_SET_BACKLOG] == '\0')
+            value = "(derived)";
         if (name != NULL && value != NULL &&
             !settings_match(own_settings, name) &&
             !settings_match(aliases, name))
