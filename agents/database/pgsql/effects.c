@@ -5,8 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agents/database/support/config_file.h"
-#include "agents/database/support/order_step.h"
+#include "agents/database/support/config_step.h"
 #include "lib/mem.h"
 
 /* --- settings --- */
@@ -59,6 +58,10 @@ static const struct effect {
      LACKS("regexp_replace(v, '^.*[.]|\"', '', 'g')",
            "pg_ts_config WHERE lower(cfgname) = lower(n)"),
      NOT_HERE, false},
+    {"default_transaction_isolation", "SELECT v WHERE v = 'serializable'",
+     "makes every query on a standby fail, unless its client chooses another "
+     "level than",
+     false},
     {"max_prepared_transactions",
      "SELECT gid FROM pg_prepared_xacts WHERE v::int < (SELECT count(*) FROM "
      "pg_prepared_xacts)",
@@ -149,6 +152,41 @@ static bool keeps_value(const struct pgsql_paths *paths, const char *present,
     return same;
 }
 
+static bool hoards_wal(const struct pgsql_session *session, const char *path)
+{
+    struct buf mode = {0}, command = {0};
+
+    pgsql_effects_read(&session->paths, path, "archive_mode", &mode);
+    if (config_step_matches("@(on|always)", buf_text(&mode))) {
+        pgsql_effects_read(&session->paths, path, "archive_command", &command);
+        if (PGSQL_CONN_HOLDS(
+                session->conn,
+                "current_setting('archive_library', true) IS NOT NULL"))
+            pgsql_effects_read(&session->paths, path, "archive_library",
+                               &command);
+    }
+    const bool hoards = config_step_matches("@(on|always)", buf_text(&mode)) &&
+                        command.len == 0;
+
+    buf_free(&mode);
+    buf_free(&command);
+    return hoards;
+}
+
+/* A reload takes all files. The agent reloads whenever it writes one of its own. */
+static void name_edited_files(struct pgsql_conn *conn)
+{
+    if (pgsql_conn_query(
+            conn, "SELECT string_agg(f, ', ' ORDER BY f) AS list FROM (SELECT "
+                  "DISTINCT sourcefile FROM pg_file_settings) s (f) "
+                  "WHERE (pg_stat_file(f, true)).modification > "
+                  "pg_conf_load_time() AND f !~ '/hotwarm[^/]*$'") &&
+        *pgsql_conn_text(conn, "list") != '\0')
+        printf("warning\tThe changes in these files since the last reload take "
+               "effect too: %s.\n",
+               pgsql_conn_text(conn, "list"));
+}
+
 int pgsql_effects_check_settings(const struct pgsql_session *session,
                                  const char *path, const char *present)
 {
@@ -167,6 +205,10 @@ int pgsql_effects_check_settings(const struct pgsql_session *session,
             !keeps_value(&session->paths, present, name, buf_text(&value)))
             rc = judge(session->conn, &effects[i], buf_text(&value));
     }
+    if (rc == 0 && hoards_wal(session, path) && !hoards_wal(session, present))
+        puts("warning\tWith archive_mode and no archive_command, the primary "
+             "keeps all WAL until its disk is full.");
+    name_edited_files(session->conn);
     buf_free(&value);
     return rc;
 }
@@ -178,7 +220,7 @@ int pgsql_effects_check_settings(const struct pgsql_session *session,
     "WITH rule AS (SELECT n, f[1] AS type, string_to_array(f[2], ',') AS "     \
     "dbs, string_to_array(f[3], ',') AS users, f[4] AS address, CASE WHEN "    \
     "f[4] ~ '^[0-9a-fA-F:.]+/[0-9]+$' AND NOT vague THEN f[4]::inet END AS "   \
-    "net, f[5] = 'reject' AND NOT vague AS rejects, vague FROM "               \
+    "net, f[5] = 'reject' AND NOT vague AS rejects, f, vague FROM "            \
     "regexp_split_to_table(encode(pg_read_binary_file(%s), 'escape'), '\\n') " \
     "WITH ORDINALITY t (line, n), btrim(regexp_replace(line, '#.*', ''), "     \
     "E' \\t\\r') bare, regexp_split_to_array(bare, '\\s+') f, textregexeq("    \
@@ -214,6 +256,28 @@ static bool ask(struct pgsql_conn *conn, const char *path)
         pgsql_conn_quote(path, quoted));
 }
 
+/* Such a rule matches the account, and then cannot verify its password. */
+static void name_old_hashes(struct pgsql_conn *conn, const char *path,
+                            const char *present)
+{
+    char quoted[2][2 * PATH_MAX + 64];
+
+    if (pgsql_conn_query(
+            conn,
+            "SELECT string_agg(rolname, ', ' ORDER BY rolname) AS list FROM "
+            "pg_authid WHERE rolcanlogin AND rolpassword ^@ 'md5' AND EXISTS ("
+            "SELECT FROM ((" RULES "SELECT users, f FROM rule) EXCEPT (" RULES
+            "SELECT users, f FROM rule)) added "
+            "WHERE 'scram-sha-256' = ANY (f[5:6]) AND users && ARRAY['all', "
+            "rolname::text])",
+            pgsql_conn_quote(path, quoted[0]),
+            pgsql_conn_quote(present, quoted[1])) &&
+        *pgsql_conn_text(conn, "list") != '\0')
+        printf("warning\tA rule with scram-sha-256 refuses these roles until "
+               "their MD5 passwords are set again: %s.\n",
+               pgsql_conn_text(conn, "list"));
+}
+
 int pgsql_effects_check_rules(const struct pgsql_session *session,
                               const char *path, const char *present)
 {
@@ -230,5 +294,7 @@ int pgsql_effects_check_rules(const struct pgsql_session *session,
     if (*pgsql_conn_text(conn, "refused") != '\0')
         printf("warning\tThese connected clients could not log in again: %s.\n",
                pgsql_conn_text(conn, "refused"));
+    name_old_hashes(conn, path, present);
+    name_edited_files(conn);
     return 0;
 }
