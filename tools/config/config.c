@@ -2,6 +2,7 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -112,12 +113,35 @@ static const char *read_rules(struct config_change *change)
     return last->output;
 }
 
+/* The server rejects what remains of such a rule, so nobody loads it by mistake. */
+static void hide_passwords(const char *rules, struct buf *shown)
+{
+    while (*rules != '\0') {
+        const bool secret = strstr(rules, "ldapbindpasswd=") == rules ||
+                            strstr(rules, "radiussecrets=") == rules;
+
+        if (secret)
+            buf_printf(shown, "%.*s (hidden)", (int)strcspn(rules, "="), rules);
+        else
+            buf_bytes(shown, rules, 1);
+        rules += secret ? strcspn(rules, "\n") : 1;
+    }
+}
+
+/* Output to a file is an export for hba load. */
 static int show_rules(struct config_change *change)
 {
     char *rest = (char *)read_rules(change);
+    struct buf shown = {0};
+    struct stat output;
 
     if (rest == NULL)
         return COMMAND_FAILED;
+    if (!report_is_text() || fstat(STDOUT_FILENO, &output) != 0 ||
+        !S_ISREG(output.st_mode)) {
+        hide_passwords(rest, &shown);
+        rest = buf_text(&shown);
+    }
     if (report_is_text())
         fputs(rest, stdout);
     for (char *blank = rest; (blank = strpbrk(blank, "\t\r")) != NULL;)
@@ -125,6 +149,7 @@ static int show_rules(struct config_change *change)
     while (rest != NULL && *rest != '\0')
         tree_string(tree_list(change->result, "lines"), NULL,
                     strsep(&rest, "\n"));
+    buf_free(&shown);
     json_array_clear(tree_list(change->result, "notes"));
     return change->rejected ? COMMAND_DIFFERENT : COMMAND_GOOD;
 }
@@ -368,7 +393,8 @@ const struct command command_config = {
         "the files set. "
         "set NAME=VALUE... and reset NAME... edit the server's main "
         "configuration file. Give each value without the file's quotes.\n\n"
-        "hba prints pg_hba.conf. hba add 'RULE', hba remove 'RULE', hba load "
+        "hba prints pg_hba.conf; with its passwords only into a file. hba add "
+        "'RULE', hba remove 'RULE', hba load "
         "FILE and hba edit change it.\n\n"
         "Every node validates a change. The standbys then apply it one by one, "
         "with a restart if necessary, and the primary last. "
