@@ -194,16 +194,13 @@ static void list_left_behind(const struct group *group, struct buf *names)
 {
     const char *theirs = tree_get_text(successor_of(group), "pending_settings"),
                *rest = tree_get_text(group->primary, "pending_settings");
-    json_t *found = json_object();
     char name[128];
 
-    reports_add_differences(group, found);
     for (int len; sscanf(rest, "%127s%n", name, &len) == 1; rest += len) {
         if (!lines_has_word(theirs, name) &&
-            tree_find(found, "differences", "name", name) == NULL)
+            reports_agree(group, group->primary, successor_of(group), name))
             buf_printf(names, "%s%s", names->len > 0 ? ", " : "", name);
     }
-    json_decref(found);
 }
 
 /* Their owners have chosen that, so a note suffices. */

@@ -580,6 +580,17 @@ void reports_add_differences(const struct group *group, json_t *to)
     json_decref(all);
 }
 
+bool reports_agree(const struct group *group, const json_t *one,
+                   const json_t *other, const char *setting)
+{
+    char key[128], ours[LINE_BYTES], theirs[LINE_BYTES];
+
+    snprintf(key, sizeof key, "setting %.100s", setting);
+    return first_line(stored(group, one, "settings"), key, ours) &&
+           first_line(stored(group, other, "settings"), key, theirs) &&
+           strcmp(ours, theirs) == 0;
+}
+
 void reports_list_unsaved(const struct group *group, struct buf *names)
 {
     json_t *seen = json_object();

@@ -104,6 +104,10 @@ void reports_add_statements(const struct group *group, json_t *to);
  * node lacks, such as one of another version, is compared among the others. */
 void reports_add_differences(const struct group *group, json_t *to);
 
+/* Whether both members report that setting, with the same value. */
+bool reports_agree(const struct group *group, const json_t *one,
+                   const json_t *other, const char *setting);
+
 /* Appends the settings and accounts that some running server has, and its files lack; with commas. */
 void reports_list_unsaved(const struct group *group, struct buf *names);
 
