@@ -395,7 +395,10 @@ static void judge(const struct mysql_session *session,
                    "is set by the agent for each node's role: to keep clients "
                    "from writing, revoke their privileges on the primary");
     else if (passed)
-        buf_printf(&setting->refusal, CONFIG_AGENTS);
+        config_step_refuse_agents(
+            setting, " bind_address=bind_address port=replication_port "
+                     "socket=socket pid_file=pid log_error=log "
+                     "extra_port=admin_port admin_port=admin_port ");
     else if (refusal != NULL || config_step_matches(OF_DATA, setting->name))
         buf_printf(&setting->refusal, "is not allowed, because %s",
                    refusal != NULL ? refusal->why

@@ -154,7 +154,10 @@ static int look(void *context, struct config_setting *setting)
         is_in_options(session->ocf, name) ||
         (commits && value != NULL &&
          !config_step_matches("@(on|remote_apply)", value)))
-        buf_printf(&setting->refusal, CONFIG_AGENTS);
+        config_step_refuse_agents(setting,
+                                  " listen_addresses=pghost port=pgport "
+                                  "unix_socket_directories=socketdir "
+                                  "restore_command=restore_command ");
     else if (pgsql_conn_number(conn, "fixed") == 1)
         buf_printf(&setting->refusal, "cannot be changed");
     else if (strcmp(name, "max_wal_senders") == 0 && value != NULL &&

@@ -89,8 +89,6 @@ static void list(void *context, struct argv *lines)
 
 static const char *find_refusal(const char *name, const char *value)
 {
-    if (config_step_matches(AGENTS, name))
-        return CONFIG_AGENTS;
     if (config_step_matches("@(dir|dbfilename|append@(dir|file)name)", name))
         return "is not allowed, because the existing data depend on it";
     if (value == NULL)
@@ -211,7 +209,12 @@ static int look(void *context, struct config_setting *setting)
     setting->restarts = *name != '\0' && strcmp(name, "appendonly") != 0 &&
                         (setting->value == NULL ||
                          strstr(redis->conn->error, "duplicate") == NULL);
-    buf_printf(&setting->refusal, "%s", find_refusal(name, setting->value));
+    if (config_step_matches(AGENTS, name))
+        config_step_refuse_agents(
+            setting, " bind=bind_address port=port unixsocket=socket_name "
+                     "pidfile=pidfile_name ");
+    else
+        buf_printf(&setting->refusal, "%s", find_refusal(name, setting->value));
     list(redis, &lines);
     for (size_t i = lines.count; i > 1 && setting->place.len == 0; i -= 2) {
         name_of(lines.words[i - 1], found);

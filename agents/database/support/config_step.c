@@ -49,6 +49,25 @@ const char *config_step_value_of(const char *word)
     return strchr(word, '=') != NULL ? strchr(word, '=') + 1 : NULL;
 }
 
+void config_step_refuse_agents(struct config_setting *setting,
+                               const char *parameters)
+{
+    char key[CONFIG_NAME_BYTES + 2];
+    const int len = snprintf(key, sizeof key, " %s=", setting->name);
+    const char *found = strstr(parameters, key);
+
+    buf_printf(&setting->refusal, "is set by the agent");
+    if (found == NULL)
+        buf_printf(&setting->refusal, " or by one of its parameters");
+    else
+        buf_printf(&setting->refusal,
+                   ": change the resource's parameter %.*s instead%s",
+                   (int)strcspn(found + len, " "), found + len,
+                   strcmp(setting->name, "port") == 0
+                       ? ", which stops all servers at once"
+                       : "");
+}
+
 void config_step_report(const char *check, const char *why)
 {
     printf("%s %.*s\n", check, *why != '\0' ? (int)strcspn(why, "\n") : 2,

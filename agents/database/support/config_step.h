@@ -43,7 +43,10 @@ struct config_setting {
     bool known, restarts, pending;
 };
 
-#define CONFIG_AGENTS "is set by the agent or by one of its parameters"
+/* Sets the refusal for one of the agent's settings. `parameters` has " SETTING=PARAMETER " for those that a
+ * parameter of the resource sets. */
+void config_step_refuse_agents(struct config_setting *setting,
+                               const char *parameters);
 
 /* Functions that return int return 0, or fail as a step does. */
 struct config_driver {
