@@ -18,7 +18,7 @@
 #include "agents/database/mysql/user.h"
 #include "agents/database/report/settings.h"
 
-enum { READ_ONLY = 1238, ADJUSTED = 1292 };
+enum { OF_PLUGIN = 1, CONFLICT = 1210, READ_ONLY = 1238, ADJUSTED = 1292 };
 
 #define NO_START "the server does not start with these settings: "
 
@@ -336,8 +336,9 @@ static void judge_value(const struct mysql_session *session,
     judge_access(session->conn, setting);
     judge_losses(session->conn, setting);
     judge_time_limit(setting);
-    if (config_step_matches(
-            "@(tmpdir|log_error|*_log_file|log_slow_query_file)", name))
+    if (config_step_matches("@(tmpdir|log_error|*_log_file|log_slow_query_file|"
+                            "server_audit_file_path|sql_error_log_filename)",
+                            name))
         need_directories(session->ocf, setting);
     if (config_step_matches("default_@(time_zone|?(tmp_)storage_engine)", name))
         judge_name(session->conn, setting);
@@ -518,6 +519,23 @@ static int check_format(const char *help)
     return rc;
 }
 
+/* SET GLOBAL raises the maximum, but a start lowers the capacity. */
+static int check_capacity(const char *help)
+{
+    struct argv values = {0};
+
+    add_listed(help, "innodb_io_capacity", &values);
+    add_listed(help, "innodb_io_capacity_max", &values);
+    const uintmax_t wanted = strtoull(values.words[0], NULL, 10),
+                    most = strtoull(values.words[1], NULL, 10);
+
+    argv_free(&values);
+    return most > 0 && wanted > most &&
+           ORDER_STEP_FAIL("innodb_io_capacity would be %ju, and "
+                           "innodb_io_capacity_max only %ju: set both",
+                           wanted, most);
+}
+
 /* A start would replace a number that is out of range, with only a warning. */
 static int foresee(void *context, const char *path, const struct argv *names,
                    struct argv *values)
@@ -541,6 +559,9 @@ static int foresee(void *context, const char *path, const struct argv *names,
         else if (config_step_matches("@(binlog_format|transaction_isolation)",
                                      names->words[i]))
             rc = check_format(buf_text(&help));
+        else if (config_step_matches("innodb_io_capacity?(_max)",
+                                     names->words[i]))
+            rc = check_capacity(buf_text(&help));
         add_listed(buf_text(&help), names->words[i], values);
     }
     unlink(trial);
@@ -585,7 +606,9 @@ static bool follow_start(const struct mysql_session *session, const char *name)
            repeat_lines(session, "collation_server");
 }
 
-static int set_one(const struct mysql_session *session, const char *word)
+/* With `later`, a word that conflicts with another setting is added to that, and does not fail. */
+static int set_one(const struct mysql_session *session, const char *word,
+                   struct argv *later)
 {
     struct mysql_conn *conn = session->conn;
     const char *value = config_step_value_of(word);
@@ -606,8 +629,12 @@ static int set_one(const struct mysql_session *session, const char *word)
         done = mysql_conn_exec(conn, "SET GLOBAL %s = %s", name, value);
     if (!done || !mysql_conn_exec(conn, "SHOW WARNINGS"))
         return config_step_fail("", mysql_conn_error(conn));
-    if (mysql_conn_number(conn, "Code") == ADJUSTED)
-        return ORDER_STEP_FAIL("%s", mysql_conn_text(conn, "Message"));
+    const uint64_t code = mysql_conn_number(conn, "Code");
+
+    if (code == CONFLICT && later != NULL)
+        argv_add(later, "%s", word);
+    else if (code == CONFLICT || code == ADJUSTED || code == OF_PLUGIN)
+        return config_step_fail("", mysql_conn_text(conn, "Message"));
     if (!follow_start(session, name))
         return config_step_fail("", mysql_conn_error(conn));
     settings_note_applied(session->ocf, name);
@@ -616,11 +643,15 @@ static int set_one(const struct mysql_session *session, const char *word)
 
 static int set(void *session, const struct argv *words)
 {
-    for (size_t i = 0; i < words->count; i++) {
-        if (set_one(session, words->words[i]) != 0)
-            return 1;
-    }
-    return 0;
+    struct argv later = {0};
+    int rc = 0;
+
+    for (size_t i = 0; rc == 0 && i < words->count; i++)
+        rc = set_one(session, words->words[i], &later);
+    for (size_t i = 0; rc == 0 && i < later.count; i++)
+        rc = set_one(session, later.words[i], NULL);
+    argv_free(&later);
+    return rc;
 }
 
 static int confirm(void *context)
