@@ -203,6 +203,7 @@ static int look(void *context, struct config_setting *setting)
     setting->known = reply->elements == 2;
     if (setting->known)
         buf_printf(&setting->running, "%s", reply->element[1]->str);
+    setting->rereads = config_step_matches("tls-*-file", name);
     /* It refuses a name that is given twice, unless it has refused it as immutable. Only a start
      * knows a default. But a restart must not change appendonly (persistence.h). */
     REDIS_COMMAND(redis->conn, "CONFIG", "SET", name, "", name, "");

@@ -108,7 +108,7 @@ static int look(struct job *job, const char *word)
 
 static bool is_in_force(struct config_setting *setting)
 {
-    return setting->value != NULL &&
+    return setting->value != NULL && !setting->rereads &&
            strcmp(setting->value, buf_text(&setting->running)) == 0;
 }
 

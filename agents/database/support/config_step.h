@@ -41,6 +41,8 @@ struct config_setting {
         warning;      /* a sentence: what the new value destroys or locks out */
     struct buf notes; /* lines "note\tTEXT" for config-check */
     bool known, restarts, pending;
+    bool
+        rereads; /* the same value again makes the server read that file again */
 };
 
 /* Sets the refusal for one of the agent's settings. `parameters` has " SETTING=PARAMETER " for those that a
