@@ -220,22 +220,29 @@ int pgsql_effects_check_settings(const struct pgsql_session *session,
     "WITH rule AS (SELECT n, f[1] AS type, string_to_array(f[2], ',') AS "     \
     "dbs, string_to_array(f[3], ',') AS users, f[4] AS address, CASE WHEN "    \
     "f[4] ~ '^[0-9a-fA-F:.]+/[0-9]+$' AND NOT vague THEN f[4]::inet END AS "   \
-    "net, f[5] = 'reject' AND NOT vague AS rejects, f, vague FROM "            \
+    "net, f[4 + (f[1] <> 'local')::int] = 'reject' AND NOT vague AS rejects, " \
+    "f, vague FROM "                                                           \
     "regexp_split_to_table(encode(pg_read_binary_file(%s), 'escape'), '\\n') " \
     "WITH ORDINALITY t (line, n), btrim(regexp_replace(line, '#.*', ''), "     \
     "E' \\t\\r') bare, regexp_split_to_array(bare, '\\s+') f, textregexeq("    \
-    "bare, '[\"\\\\]|,\\s|^include') vague WHERE bare ~ '^(host|include)' OR " \
+    "bare, '[\"\\\\]|,\\s|^include') vague WHERE bare ~ "                      \
+    "'^(host|local|include)' OR "                                              \
     "vague) "
 
 /* Whether a rule may admit the client `c` before one certainly rejects it. */
 #define ADMITTED                                                               \
-    "coalesce((SELECT NOT coalesce(rejects, false) FROM rule WHERE vague OR "  \
-    "CASE WHEN rejects THEN type = 'host' AND dbs && ARRAY['all', c.db] AND "  \
-    "users && ARRAY['all', c.name] AND (address = 'all' OR c.address <<= "     \
+    "coalesce((SELECT NOT coalesce(rejects, false) FROM rule WHERE type !~ "   \
+    "CASE WHEN c.address IS NULL THEN '^host' ELSE '^local' END AND (vague "   \
+    "OR "                                                                      \
+    "CASE WHEN rejects THEN type IN ('host', 'local') AND dbs && "             \
+    "ARRAY['all', c.db] AND "                                                  \
+    "users && ARRAY['all', c.name] AND (type = 'local' OR address = 'all' OR " \
+    "c.address <<= "                                                           \
     "net) ELSE (dbs && ARRAY['all', c.db] OR dbs::text ~ '[@/]|same') AND "    \
     "(users && ARRAY['all', c.name] OR users::text ~ '[@/+]') AND "            \
-    "coalesce(c.address <<= net, true) END ORDER BY n LIMIT 1), false)"
+    "coalesce(c.address <<= net, true) END) ORDER BY n LIMIT 1), false)"
 
+/* On the socket, the agent's own rule admits the first superuser. */
 static bool ask(struct pgsql_conn *conn, const char *path)
 {
     char quoted[2 * PATH_MAX + 64];
@@ -245,12 +252,15 @@ static bool ask(struct pgsql_conn *conn, const char *path)
         RULES
         "SELECT (SELECT string_agg(DISTINCT format('%%s to %%s from %%s', "
         "name, "
-        "db, host(address)), ', ') FROM (SELECT usename::text, datname::text, "
+        "db, coalesce(host(address), 'the socket')), ', ') FROM (SELECT "
+        "usename::text, datname::text, "
         "client_addr FROM pg_stat_activity WHERE backend_type = 'client "
-        "backend' AND client_addr IS NOT NULL AND usename !~ '^hotwarm' AND "
+        "backend' AND (client_addr IS NOT NULL OR usename <> session_user AND "
+        "usesysid <> 10) AND usename !~ '^hotwarm' AND "
         "application_name !~ '^hotwarm') c (name, db, address) WHERE "
         "NOT " ADMITTED ") AS refused, coalesce((SELECT NOT coalesce(rejects, "
-        "false) FROM rule WHERE rejects IS NOT TRUE OR type = 'host' AND dbs = "
+        "false) FROM rule WHERE type <> 'local' AND rejects IS NOT TRUE OR "
+        "type = 'host' AND dbs = "
         "'{all}' AND users = '{all}' AND address IN ('all', '0.0.0.0/0') ORDER "
         "BY n LIMIT 1), false)::int AS admits",
         pgsql_conn_quote(path, quoted));
