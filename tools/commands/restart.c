@@ -218,6 +218,30 @@ static void note_emptied_tables(const struct group *group)
     }
 }
 
+/* Such as a nightly dump. Returns whether there are any. */
+static bool note_standbys_work(const struct group *group)
+{
+    bool any = false;
+
+    TREE_EACH (member, group->tree, "members") {
+        json_t *found = json_object();
+
+        if (member != database_primary_or_candidate(group))
+            reports_add_statements_of(group, member, found);
+        TREE_EACH (statement, found, "statements")
+            cluster_note(
+                group->cluster,
+                "The restart of %s ends a %s of %s, which has run for %" PRIu64
+                " s.",
+                tree_get_text(member, "node"), tree_get_text(statement, "kind"),
+                tree_get_text(statement, "user"),
+                tree_get_number(statement, "age_s"));
+        any |= tree_has(found, "statements");
+        json_decref(found);
+    }
+    return any;
+}
+
 /* Returns whether there are any. */
 static bool note_losses(const struct group *group)
 {
@@ -249,7 +273,7 @@ static bool note_losses(const struct group *group)
     return loses;
 }
 
-/* Returns whether the restart would lose settings. */
+/* Returns whether the restart would lose settings, or end a standby's work. */
 static bool make_plan(const struct group *group, const struct call *call,
                       json_t *result)
 {
@@ -278,7 +302,9 @@ static bool make_plan(const struct group *group, const struct call *call,
     add_step(result, "switchover", to);
     add_restart(result, database_primary_or_candidate(group));
     note_emptied_tables(group);
-    return note_losses(group);
+    const bool ends_work = note_standbys_work(group);
+
+    return note_losses(group) || ends_work;
 }
 
 /*
@@ -833,7 +859,8 @@ const struct command command_restart = {
         "restarted a second time. Typed as root, it also checks that a new "
         "client can "
         "still log in. The primary stays on its new node.\n\n"
-        "It names settings that the restart would lose, because only the "
+        "It names long statements on standbys, and settings that the restart "
+        "would lose, because only the "
         "running servers or only the primary have them. On a terminal, it then "
         "asks.\n\n"
         "If RESOURCE is a replica group, or the database's own group has a "

@@ -13,7 +13,7 @@ struct restart_guide {
                   bool switches); /* may return RESTART_SKIP */
     int (*after)(void *context, const char *node);
     void *context;
-    bool asks; /* on a terminal, before settings are lost */
+    bool asks; /* on a terminal, before settings or work are lost */
 };
 
 /* Without a guide, it only checks. COMMAND_UNSAFE: refused. */

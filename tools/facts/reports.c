@@ -523,17 +523,22 @@ static void add_statement(json_t *list, char *line)
         tree_string(statement, "database", fields[4]);
 }
 
-void reports_add_statements(const struct group *group, json_t *to)
+void reports_add_statements_of(const struct group *group, const json_t *member,
+                               json_t *to)
 {
-    json_t *list = tree_list(to, "statements");
+    const char *text = stored(group, member, "details");
     char line[LINE_BYTES];
 
-    TREE_EACH (member, group->tree, "members") {
-        const char *text = stored(group, member, "details");
+    while (next_line(&text, "statement", line))
+        add_statement(tree_list(to, "statements"), line);
+}
 
-        while (tree_get_flag(member, "serves") &&
-               next_line(&text, "statement", line))
-            add_statement(list, line);
+void reports_add_statements(const struct group *group, json_t *to)
+{
+    tree_list(to, "statements");
+    TREE_EACH (member, group->tree, "members") {
+        if (tree_get_flag(member, "serves"))
+            reports_add_statements_of(group, member, to);
     }
 }
 

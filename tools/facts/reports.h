@@ -99,6 +99,8 @@ void reports_inspect(const struct group *group, const char *run_dir,
 /* Adds the list "statements" to `to`: id, age_s, kind, user and database of the primary's long
  * statements. */
 void reports_add_statements(const struct group *group, json_t *to);
+void reports_add_statements_of(const struct group *group, const json_t *member,
+                               json_t *to);
 
 /* Adds the list "differences" to `to`: name, and values[] with node and text. A setting that a
  * node lacks, such as one of another version, is compared among the others. */

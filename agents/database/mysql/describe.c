@@ -260,7 +260,9 @@ void mysql_describe(void *context, struct details *details)
                                                      : "gtid_executed"))
         return;
     details_add(details, "position", mysql_conn_text(conn, "gtid"));
-    (details->promoted ? add_statements : add_lag)(conn, details);
+    if (!details->promoted)
+        add_lag(conn, details);
+    add_statements(conn, details);
     add_connections(conn, details);
     if (details->settings != NULL)
         add_settings(conn, session->writable, details);

@@ -292,8 +292,7 @@ void pgsql_describe(void *context, struct details *details)
         return;
     details_add(details, "timeline", pgsql_conn_text(conn, "timeline"));
     details_add(details, "position", pgsql_conn_text(conn, "xlogpos"));
-    if (details->promoted)
-        add_statements(conn, details);
+    add_statements(conn, details);
     add_idle_slots(conn, details);
     smallfile_read(&session->paths.dir, PGSQL_FILE("slots.warned"), risk,
                    sizeof risk);
