@@ -594,8 +594,12 @@ static enum failover_result confirm(struct action *action, bool again)
 static int take_role(struct action *action, bool again)
 {
     struct ocf *ocf = action->ocf;
-    enum failover_result result = confirm(action, again);
+    char setback[RUN_DIR_NOTE_BYTES];
 
+    setback_begin(ocf, setback);
+    const enum failover_result result = confirm(action, again);
+
+    setback_end(ocf, setback);
     /*
      * Another primary still serves, so the promotion must fail. After a
      * success, Pacemaker would start the address on this node.

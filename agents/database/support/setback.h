@@ -22,6 +22,10 @@ struct setback {
 /* A promotion, or a monitor of the primary, has failed with this action's reason. */
 void setback_note(const struct ocf *ocf);
 
+/* Pacemaker kills a promotion at its time-out. So a failure is noted in advance, and taken back if it ends by itself. */
+void setback_begin(const struct ocf *ocf, char before[RUN_DIR_NOTE_BYTES]);
+void setback_end(const struct ocf *ocf, const char *before);
+
 /* A monitor has found that the server takes writes. */
 void setback_forget(const struct ocf *ocf);
 
