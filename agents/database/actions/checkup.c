@@ -121,6 +121,8 @@ static void check_disks(const struct action *action,
     struct statvfs disk;
     struct stat info;
 
+    /* A start writes there. */
+    argv_add(&paths, "%s", run_dir_of(action->ocf)->path);
     if (as_user_begin(&user, uid, AS_USER_GROUP) == 0) {
         dev_t last = 0;
 
