@@ -8,6 +8,7 @@
 #include "agents/replica/marks.h"
 #include "agents/replica/replica_param.h"
 #include "tools/commands/ready.h"
+#include "tools/facts/defects.h"
 #include "tools/facts/fast.h"
 #include "tools/facts/fencing.h"
 #include "tools/facts/pooler.h"
@@ -287,10 +288,10 @@ static void make_plan(const struct plan *plan)
             "5s");
 }
 
+static const char *const leads[] = {"Stop: ", "Note: ", "Note: "};
+
 static void print_plan(const json_t *result)
 {
-    static const char *const leads[] = {"Stop: ", "Note: ", "Note: "};
-
     if (tree_is(result, "verdict", "refused")) {
         text_paragraph(TEXT_BAD, "No: ", "Nothing was changed.");
         findings_print(result, leads);
@@ -306,6 +307,29 @@ static void print_plan(const json_t *result)
             tree_get_text(change, "name"), tree_get_text(change, "value"));
     findings_print(result, leads);
     fflush(stdout);
+}
+
+/* A node whose configuration is invalid runs with its last valid one, and so is ready. */
+static void report_defects(const struct plan *plan)
+{
+    json_t *cluster = cluster_read(), *found = json_object();
+    struct group group;
+
+    TREE_EACH (resource, cluster, "resources") {
+        if (!cluster_is_database(resource))
+            continue;
+        group_read_resource(&group, cluster, plan->call, resource);
+        TREE_EACH (member, group.tree, "members")
+            defects_add_findings(found, group.name, member, DEFECTS_DEGRADING,
+                                 SEVERITY_WARNING);
+        group_free(&group);
+    }
+    TREE_EACH (finding, found, "findings")
+        findings_add_copy(plan->result, SEVERITY_WARNING, finding);
+    if (report_is_text())
+        findings_print(found, leads);
+    json_decref(found);
+    json_decref(cluster);
 }
 
 static int apply(const struct plan *plan)
@@ -330,6 +354,7 @@ static int apply(const struct plan *plan)
     run_tool((const char *[]){"cibadmin", "--delete-all", "--force", "--xpath",
                               marks, NULL},
              RUN_ASK_MS, NULL);
+    report_defects(plan);
     text_paragraph(TEXT_GOOD, "Done: ",
                    "All nodes are ready. For a new one, repeat any hotwarm "
                    "backup setup, and type hotwarm doctor there. If its "
