@@ -13,6 +13,7 @@
 #include "agents/database/mysql/account.h"
 #include "agents/database/mysql/compare.h"
 #include "agents/database/mysql/group.h"
+#include "agents/database/mysql/hosts.h"
 #include "agents/database/mysql/logging.h"
 #include "agents/database/mysql/position.h"
 #include "agents/database/mysql/site.h"
@@ -219,6 +220,38 @@ static bool check_passwords(const struct check *check)
 }
 
 /* --- replication --- */
+
+/* The installer makes one for its own host. The server prefers it to the standbys' accounts, whose hosts are
+ * patterns. An account for that host is no way out: it would also be preferred to a lock (lockout.h). */
+static bool check_anonymous(const struct check *check)
+{
+    const struct nodes *links = &check->session->database->links;
+    struct buf hosts = {0};
+    char list[MYSQL_HOSTS_BYTES];
+
+    for (size_t i = 0; i < links->count; i++) {
+        mysql_hosts_list(check->session->ocf, links->list[i].address, list);
+        buf_printf(&hosts, "%s,%s,%s,", list, links->list[i].address,
+                   links->list[i].name);
+    }
+    const bool known = mysql_conn_exec(
+        check->conn,
+        "SELECT host FROM mysql.user, (SELECT LOWER(%s) AS list) nodes WHERE "
+        "user='' AND host<>'' AND (NOT @@skip_name_resolve OR host NOT RLIKE "
+        "'^[^:]*[a-z][^:]*$') AND (LOCATE(CONCAT(',', host, '.'), CONCAT(',', "
+        "list)) OR FIND_IN_SET(host, list) OR "
+        "FIND_IN_SET(SUBSTRING_INDEX(host, '.', 1), list))",
+        mysql_conn_quote(check->conn, buf_text(&hosts)));
+
+    buf_free(&hosts);
+    for (; known && *mysql_conn_text(check->conn, "host") != '\0';
+         mysql_conn_next(check->conn))
+        inspection_fail(check->inspection, check->row,
+                        "the anonymous account ''@'%s' keeps that node from "
+                        "logging in as a standby",
+                        mysql_conn_text(check->conn, "host"));
+    return known;
+}
 
 static bool check_server_id(const struct check *check)
 {
@@ -531,6 +564,7 @@ static const struct {
               {PRECONDITION_CERTIFICATE, ANY, check_certificate},
               {PRECONDITION_CONFIGURATION, ANY, check_configuration},
               {PRECONDITION_MYSQL_ACCOUNT, READ_ONLY, check_account},
+              {PRECONDITION_MYSQL_ANONYMOUS, WRITABLE, check_anonymous},
               {PRECONDITION_MYSQL_PASSWORDS, WRITABLE, check_passwords},
               {PRECONDITION_MYSQL_KEYS, WRITABLE, check_keys},
               {PRECONDITION_MYSQL_OUTSIDE, MYSQL, check_outside},
