@@ -58,9 +58,14 @@ static bool scratch(struct drill_link *link, enum drill_scratch what)
         pgsql_session_connect(session, link->database, link->why);
     if (conn == NULL)
         return false;
-    buf_printf(&sql, "%s",
-               WITHOUT_TRIGGERS "DROP TABLE IF EXISTS " DRILL_TABLE
-                                "; DROP SCHEMA IF EXISTS " DRILL_NAME);
+    /* A database without any may lack PL/pgSQL. */
+    const bool triggers =
+        PGSQL_CONN_HOLDS(conn, "EXISTS (SELECT FROM pg_event_trigger)");
+
+    buf_printf(&sql,
+               "%sDROP TABLE IF EXISTS " DRILL_TABLE
+               "; DROP SCHEMA IF EXISTS " DRILL_NAME,
+               triggers ? WITHOUT_TRIGGERS : "");
     if (what == DRILL_CREATE)
         add_quoted(&sql,
                    "; CREATE SCHEMA " DRILL_NAME
@@ -74,7 +79,8 @@ static bool scratch(struct drill_link *link, enum drill_scratch what)
         drill_step_fail(link, "it publishes all tables: name another database "
                               "with --login USER --database DBNAME");
     else if (what != DRILL_CHECK &&
-             !pgsql_conn_query(conn, "%s" WITH_TRIGGERS, buf_text(&sql)))
+             !pgsql_conn_query(conn, "%s%s", buf_text(&sql),
+                               triggers ? WITH_TRIGGERS : ""))
         drill_step_fail(link, pgsql_conn_error(conn));
     pgsql_conn_close(conn);
     buf_free(&sql);
