@@ -355,7 +355,7 @@ struct database_kind {
     unsigned (*copy_port)(void *context);
 
     /* Checks that the server is installed and configured. An enum ocf_exit, with a
-     * reason. */
+     * reason. After a success, a reason is a warning for `hotwarm setup`. */
     int (*check)(const struct ocf *ocf);
 
     /* Whether the server hangs on a full disk, so that it can be neither demoted nor

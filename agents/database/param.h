@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include <stdlib.h>
+
 #include "agents/common/argv.h"
 #include "agents/common/names.h"
 #include "agents/common/nodes.h"
@@ -58,6 +60,19 @@ static inline bool database_param_is_poolers(const char *text)
 static inline unsigned database_param_report_delay_ms(const struct ocf *ocf)
 {
     return strcmp(ocf_text(ocf, DATABASE_FAILOVER), "fast") == 0 ? 400 : 0;
+}
+
+/* Gives a reason if the default of `param` would replace the port of the server's configuration. */
+static inline void database_param_note_port(const struct ocf *ocf, size_t param,
+                                            const char *configured)
+{
+    if (!ocf_given(ocf, param) && atoi(configured) > 0 &&
+        atoi(configured) != ocf_number(ocf, param))
+        ocf_reason(ocf,
+                   "its port will change from %d to %s. To keep it, give the "
+                   "parameter %s=%d",
+                   atoi(configured), ocf_text(ocf, param),
+                   ocf_param_at(ocf, param)->name, atoi(configured));
 }
 
 /* The server was started in the other mode of replication. Commits then wait for no standby: either

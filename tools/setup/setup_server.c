@@ -101,11 +101,14 @@ static void validate_here(json_t *result, const json_t *step)
     memcpy(argv, fixed, sizeof fixed);
     TREE_EACH (option, options, NULL)
         argv[count++] = json_string_value(option);
-    if (run_tool_with_errors(argv, VALIDATE_MS, &said) != 0) {
-        const char *at = strstr(said, MARK);
+    const bool valid = run_tool_with_errors(argv, VALIDATE_MS, &said) == 0;
+    const char *at = strstr(said, MARK);
+
+    if (!valid || at != NULL) {
         at = at != NULL ? at + strlen(MARK) : said;
         snprintf(reason, sizeof reason, "%.*s", (int)strcspn(at, "\n"), at);
-        findings_add(result, SETUP_INVALID, tree_get_text(step, "id"), reason);
+        findings_add(result, valid ? SETUP_OVERRIDES : SETUP_INVALID,
+                     tree_get_text(step, "id"), reason);
     }
     free(said);
     free(argv);

@@ -90,6 +90,16 @@ static const char *missing_package(const struct ocf *ocf)
                  "mariadb-server";
 }
 
+static int check(const struct ocf *ocf)
+{
+    const int code = mysql_start_check(ocf);
+    char configured[MYSQL_PATH_BYTES];
+
+    if (code == OCF_SUCCESS && mysql_paths_option(ocf, "port", configured))
+        database_param_note_port(ocf, MYSQL_REPLICATION_PORT, configured);
+    return code;
+}
+
 static unsigned port(void *context)
 {
     const struct mysql_session *session = context;
@@ -150,7 +160,7 @@ static const struct database_kind kind = {
     .orders = orders,
     .drill = &mysql_drill,
     .missing_package = missing_package,
-    .check = mysql_start_check,
+    .check = check,
     .port = port,
     .other_ports = mysql_listeners_scope,
     .copy_port = copy_port,

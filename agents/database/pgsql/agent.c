@@ -24,6 +24,7 @@
 #include "agents/database/pgsql/pulse.h"
 #include "agents/database/pgsql/rebuild.h"
 #include "agents/database/pgsql/reconfigure.h"
+#include "agents/database/pgsql/script.h"
 #include "agents/database/pgsql/session.h"
 #include "agents/database/pgsql/shutdown.h"
 #include "agents/database/pgsql/slots.h"
@@ -90,9 +91,15 @@ static pid_t find_unmanaged(const struct ocf *ocf)
 static int check(const struct ocf *ocf)
 {
     struct pgsql_paths paths;
+    struct launch port;
     int code = pgsql_paths_find(ocf, &paths);
 
-    return code == OCF_SUCCESS ? pgsql_installation_check(&paths) : code;
+    if (code == OCF_SUCCESS)
+        code = pgsql_installation_check(&paths);
+    if (code == OCF_SUCCESS &&
+        pgsql_script_ask(&paths, "port", paths.config, &port))
+        database_param_note_port(ocf, PGSQL_PGPORT, port.line);
+    return code;
 }
 
 static void *enter(const struct database *database)

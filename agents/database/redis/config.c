@@ -38,6 +38,7 @@ static const struct {
     {"tls-replication", REDIS_SET_TLS_REPLICATION, "no"},
     {"tls-auth-clients", REDIS_SET_TLS_AUTH, "yes"},
     {"aclfile", REDIS_SET_ACLFILE, ""},
+    {"unixsocket", REDIS_SET_SOCKET, ""},
     {"protected-mode", REDIS_SET_PROTECTED, "yes"},
     {"databases", REDIS_SET_DATABASES, "16"},
     {"replica-serve-stale-data", REDIS_SET_SERVE_STALE, "yes"},

@@ -40,6 +40,7 @@ enum redis_setting {
     REDIS_SET_TLS_REPLICATION, /* "yes": standbys use tls-port */
     REDIS_SET_TLS_AUTH,        /* tls-auth-clients */
     REDIS_SET_ACLFILE,
+    REDIS_SET_SOCKET,    /* unixsocket; "": none */
     REDIS_SET_PROTECTED, /* protected-mode */
     REDIS_SET_DATABASES,
     REDIS_SET_SERVE_STALE, /* replica-serve-stale-data */

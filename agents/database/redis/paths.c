@@ -218,6 +218,22 @@ int redis_paths_check_program(const struct ocf *ocf)
     return OCF_SUCCESS;
 }
 
+static void note_socket(const struct ocf *ocf, const char *configured)
+{
+    const char *path = configured + (strncmp(configured, "/var/run/", 9) == 0
+                                         ? strlen("/var")
+                                         : 0),
+               *name = strrchr(path, '/');
+    char own[REDIS_SETTING_BYTES];
+
+    redis_paths_socket(ocf, own, sizeof own);
+    if (name != NULL && !ocf_given(ocf, REDIS_SOCKET) && strcmp(path, own) != 0)
+        ocf_reason(ocf,
+                   "its unixsocket will move. To keep it, give the parameters "
+                   "rundir=%.*s socket_name=%s",
+                   (int)(name - path), path, name + 1);
+}
+
 int redis_paths_check(const struct ocf *ocf)
 {
     char why[REDIS_CONFIG_WHY_BYTES];
@@ -229,6 +245,8 @@ int redis_paths_check(const struct ocf *ocf)
                            &config, why) != 0 ||
          redis_paths_find_refused(ocf, &config, why) != NULL))
         code = OCF_FAIL(ocf, OCF_ERR_INSTALLED, "%s", why);
+    if (code == OCF_SUCCESS)
+        note_socket(ocf, config.values[REDIS_SET_SOCKET]);
     explicit_bzero(&config, sizeof config);
     return code;
 }
