@@ -96,6 +96,14 @@ static int check(const struct ocf *ocf)
 
     if (code == OCF_SUCCESS)
         code = pgsql_installation_check(&paths);
+    /* Debian keeps it in /etc, also for data that were moved. */
+    if (code == OCF_SUCCESS && !ocf_given(ocf, PGSQL_CONFIG) &&
+        pgsql_paths_has(&paths, "PG_VERSION") &&
+        access(paths.config, F_OK) != 0 && !pgsql_paths_has_accepted(&paths))
+        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "%.60s does not exist: set the parameter config to the "
+                        "server's file",
+                        paths.config);
     if (code == OCF_SUCCESS &&
         pgsql_script_ask(&paths, "port", paths.config, &port))
         database_param_note_port(ocf, PGSQL_PGPORT, port.line);

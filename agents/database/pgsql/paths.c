@@ -212,8 +212,12 @@ int pgsql_paths_find(const struct ocf *ocf, struct pgsql_paths *paths)
             "%s or %s? Choose one: pcs resource update %s pgdata=DIR",
             paths->data, paths->rival, ocf_instance(ocf));
     if (stat(paths->data, &info) != 0 || !S_ISDIR(info.st_mode))
-        return OCF_FAIL(ocf, OCF_ERR_INSTALLED,
-                        "pgdata=\"%.80s\" is not a directory", paths->data);
+        return OCF_FAIL(
+            ocf, OCF_ERR_INSTALLED, "pgdata=\"%.80s\" is not a directory%s",
+            paths->data,
+            ocf_given(ocf, PGSQL_PGDATA)
+                ? ""
+                : ": set that parameter to the server's data_directory");
     if (!pgsql_paths_find_programs(paths)) {
         if (ocf_given(ocf, PGSQL_PGCTL))
             ocf_reason(ocf, "pgctl=\"%.80s\": postgres is not in its directory",
