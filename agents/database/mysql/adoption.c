@@ -188,6 +188,14 @@ static bool has_one_domain(struct mysql_conn *conn)
            strchr(mysql_conn_text(conn, "Gtid_Slave_Pos"), ',') == NULL;
 }
 
+int mysql_adoption_check(const struct ocf *ocf, struct mysql_conn *conn)
+{
+    return !has_one_domain(conn) && !mysql_adoption_is_empty(ocf, conn) &&
+           OCF_FAIL(ocf, true,
+                    "the binary log has several GTID domains: remove the old "
+                    "ones, as docs/servers/mariadb-takeover.md describes");
+}
+
 /*
  * Notes the position of a MySQL server that replicates from nobody. That shows
  * it to be the source of the others, which only lack its newest writes. A
@@ -248,11 +256,8 @@ int mysql_adoption_mark(const struct database *database,
      * The start is refused before the first write, so that data which the agent
      * cannot manage stay as they are.
      */
-    if (!joined && !has_one_domain(conn) && !mysql_adoption_is_empty(ocf, conn))
-        return OCF_FAIL(ocf, 1,
-                        "the binary log has several GTID domains: use a single "
-                        "gtid_domain_id");
-    if (!joined && note_source(ocf, conn) != 0)
+    if (!joined &&
+        (mysql_adoption_check(ocf, conn) != 0 || note_source(ocf, conn) != 0))
         return 1;
     if (make_history_unique(database, conn, joined))
         return 0;

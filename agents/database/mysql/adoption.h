@@ -26,6 +26,9 @@
 /* Whether the server holds only what a fresh installation creates. False on an error. */
 bool mysql_adoption_is_empty(const struct ocf *ocf, struct mysql_conn *conn);
 
+/* Whether the agent can take over these data. Returns 0, or fails with a reason. */
+int mysql_adoption_check(const struct ocf *ocf, struct mysql_conn *conn);
+
 /* Logs an empty write on a read-only server. False: see mysql_conn_error. */
 bool mysql_adoption_empty_write(struct mysql_conn *conn);
 

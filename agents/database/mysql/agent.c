@@ -2,6 +2,7 @@
  * the actions in agents/database/actions/database.c. */
 #include "agents/agents.h"
 #include "agents/database/actions/database.h"
+#include "agents/database/mysql/adoption.h"
 #include "agents/database/mysql/config.h"
 #include "agents/database/mysql/copy.h"
 #include "agents/database/mysql/driver.h"
@@ -9,12 +10,14 @@
 #include "agents/database/mysql/handback.h"
 #include "agents/database/mysql/inventory.h"
 #include "agents/database/mysql/listeners.h"
+#include "agents/database/mysql/login.h"
 #include "agents/database/mysql/param.h"
 #include "agents/database/mysql/paths.h"
 #include "agents/database/mysql/pulse.h"
 #include "agents/database/mysql/reconfigure.h"
 #include "agents/database/mysql/session.h"
 #include "agents/database/mysql/shutdown.h"
+#include "agents/database/mysql/socket.h"
 #include "agents/database/mysql/start.h"
 #include "agents/database/mysql/status.h"
 #include "agents/database/mysql/user.h"
@@ -90,16 +93,6 @@ static const char *missing_package(const struct ocf *ocf)
                  "mariadb-server";
 }
 
-static int check(const struct ocf *ocf)
-{
-    const int code = mysql_start_check(ocf);
-    char configured[MYSQL_PATH_BYTES];
-
-    if (code == OCF_SUCCESS && mysql_paths_option(ocf, "port", configured))
-        database_param_note_port(ocf, MYSQL_REPLICATION_PORT, configured);
-    return code;
-}
-
 static unsigned port(void *context)
 {
     const struct mysql_session *session = context;
@@ -149,6 +142,38 @@ static int set_aside(void *context)
     const int code = mysql_start_check(session->ocf);
 
     return code == OCF_SUCCESS ? mysql_copy_set_aside(session->ocf) : code;
+}
+
+/* A start would find that only after it has stopped the server. */
+static bool refuses_running(const struct ocf *ocf)
+{
+    struct mysql_conn_failure failure;
+    char socket[MYSQL_PATH_BYTES];
+
+    if (find_unmanaged(ocf) == 0 ||
+        mysql_paths_has(ocf, MYSQL_IN_DATA, MYSQL_JOINED))
+        return false;
+    mysql_socket_find(ocf, socket);
+    struct mysql_conn *conn = mysql_login_open_as_test_user(
+        ocf, socket, ocf_part_ms(ocf, 1, 2), &failure);
+    const bool refuses = conn != NULL && mysql_adoption_check(ocf, conn) != 0;
+
+    mysql_conn_close(conn);
+    return refuses;
+}
+
+static int check(const struct ocf *ocf)
+{
+    const int code = mysql_start_check(ocf);
+    char configured[MYSQL_PATH_BYTES];
+
+    if (code != OCF_SUCCESS)
+        return code;
+    if (refuses_running(ocf))
+        return OCF_ERR_INSTALLED;
+    if (mysql_paths_option(ocf, "port", configured))
+        database_param_note_port(ocf, MYSQL_REPLICATION_PORT, configured);
+    return OCF_SUCCESS;
 }
 
 static const struct order_step *const orders[] = {mysql_reconfigure_steps,

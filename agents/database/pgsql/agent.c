@@ -104,6 +104,8 @@ static int check(const struct ocf *ocf)
                         "%.60s does not exist: set the parameter config to the "
                         "server's file",
                         paths.config);
+    if (code == OCF_SUCCESS)
+        code = pgsql_start_rehearse(&paths);
     if (code == OCF_SUCCESS &&
         pgsql_script_ask(&paths, "port", paths.config, &port))
         database_param_note_port(ocf, PGSQL_PGPORT, port.line);

@@ -131,6 +131,23 @@ static int run_with_options(const struct pgsql_paths *paths,
     return code;
 }
 
+/* hotwarm-program does not run yet. */
+int pgsql_start_rehearse(const struct pgsql_paths *paths)
+{
+    struct argv argv = {0};
+
+    if (!pgsql_paths_has(paths, "PG_VERSION") ||
+        pgsql_paths_has(paths, "hotwarm.origin"))
+        return OCF_SUCCESS;
+    ARGV_ADD(&argv, paths_libexec("hotwarm-postgresql"), "try_settings",
+             paths->bin, paths->data, paths->config);
+    argv_add_text(&argv, ocf_text(paths->ocf, PGSQL_START_OPT));
+    const int code = launch_run_as(paths->ocf, argv.words, paths->dir.uid);
+
+    argv_free(&argv);
+    return code == OCF_SUCCESS ? code : OCF_ERR_INSTALLED;
+}
+
 void pgsql_start_complete_archive(const struct pgsql_paths *paths)
 {
     if (pgsql_paths_has(paths, PGSQL_FILE("inherit")))

@@ -57,6 +57,9 @@ bool pgsql_start_has_unlogged(const struct pgsql_paths *paths);
  * configured limits (standby_settings.h). It admits clients after the next pgsql_hba_refresh. */
 int pgsql_start_as_primary(const struct pgsql_paths *paths);
 
+/* Refuses the settings that would fail a takeover, while their server may still run. */
+int pgsql_start_rehearse(const struct pgsql_paths *paths);
+
 /* The file that shows an administrator's unfinished recovery, or NULL. The agent neither
  * starts nor stops a server on such data. */
 const char *pgsql_start_recovery_file(const struct pgsql_paths *paths);

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -245,6 +246,13 @@ int redis_paths_check(const struct ocf *ocf)
                            &config, why) != 0 ||
          redis_paths_find_refused(ocf, &config, why) != NULL))
         code = OCF_FAIL(ocf, OCF_ERR_INSTALLED, "%s", why);
+    /* A start would find that only after it has stopped the server. */
+    if (code == OCF_SUCCESS && !ocf_given(ocf, REDIS_PASSWD_FILE) &&
+        *config.values[REDIS_SET_REQUIREPASS] == '\0' &&
+        strcasecmp(config.values[REDIS_SET_PROTECTED], "yes") == 0)
+        code = OCF_FAIL(ocf, OCF_ERR_INSTALLED,
+                        "no other node could connect: set requirepass, or for "
+                        "an ACL user the parameters username and passwd_file");
     if (code == OCF_SUCCESS)
         note_socket(ocf, config.values[REDIS_SET_SOCKET]);
     explicit_bzero(&config, sizeof config);

@@ -253,7 +253,7 @@ static enum startup_state probe_server(void *context,
         return redis->failure == REDIS_FAILED ? STARTUP_SILENT
                                               : STARTUP_LOADING;
     return OCF_FAIL(redis->ocf, STARTUP_FAILED,
-                    "check requirepass or passwd_file: %s", why);
+                    "check requirepass, or username and passwd_file: %s", why);
 }
 
 /* Without a password, a server in protected mode refuses other nodes. */
