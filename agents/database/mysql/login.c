@@ -200,13 +200,15 @@ int mysql_login_prepare(const struct ocf *ocf)
         buf_printf(&sql, "SET GLOBAL super_read_only=0;\n%s",
                    fresh ? SECURE_ROOT : "");
     else /* password_reuse_check rejects all passwords while transactions are read-only. */
-        buf_printf(&sql, "SET @strict=@@strict_password_validation;\n"
-                         "SET GLOBAL strict_password_validation=0;\n");
+        buf_printf(&sql,
+                   "SET @strict=@@strict_password_validation, sql_log_off=1;\n"
+                   "SET GLOBAL strict_password_validation=0;\n");
     ok = add_account(ocf, true, !mysql, &sql);
     if (mysql)
         buf_printf(&sql, "SET GLOBAL super_read_only=1;\n%s", CLONE_PACKET);
     else
-        buf_printf(&sql, "SET GLOBAL strict_password_validation=@strict;\n");
+        buf_printf(&sql, "SET GLOBAL strict_password_validation=@strict, "
+                         "SESSION sql_log_off=0;\n");
     ok = ok && append_configured(ocf, &sql) &&
          mysql_paths_share(ocf, MYSQL_LOGIN_INIT, buf_text(&sql)) == 0;
     buf_free(&sql);
@@ -280,12 +282,12 @@ static struct mysql_conn *begin_session(struct mysql_conn *conn,
                                         struct mysql_conn_failure *failure)
 {
     /* A strict sql_mode would refuse a value above an option like maximum-tmp-table-size. MariaDB allocates
-     * a part of tmp_table_size for each SHOW. */
+     * a part of tmp_table_size for each SHOW, and its query logs would show passwords. */
     static const char limits[] =
         "SET SESSION sql_select_limit=~0, max_join_size=~0, "
         "tmp_table_size=64<<20, max_heap_table_size=64<<20, "
         "group_concat_max_len=1<<20, wait_timeout=28800 "
-        "/*M! , max_session_mem_used=1<<62 */";
+        "/*M! , max_session_mem_used=1<<62, sql_log_off=1, slow_query_log=0 */";
 
     if (conn == NULL ||
         (mysql_conn_exec(conn,
