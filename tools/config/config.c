@@ -2,7 +2,6 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -128,17 +127,15 @@ static void hide_passwords(const char *rules, struct buf *shown)
     }
 }
 
-/* Output to a file is an export for hba load. */
+/* A script may edit the output and load it again, so it needs the passwords. */
 static int show_rules(struct config_change *change)
 {
     char *rest = (char *)read_rules(change);
     struct buf shown = {0};
-    struct stat output;
 
     if (rest == NULL)
         return COMMAND_FAILED;
-    if (!report_is_text() || fstat(STDOUT_FILENO, &output) != 0 ||
-        !S_ISREG(output.st_mode)) {
+    if (isatty(STDOUT_FILENO)) {
         hide_passwords(rest, &shown);
         rest = buf_text(&shown);
     }
@@ -393,7 +390,7 @@ const struct command command_config = {
         "the files set. "
         "set NAME=VALUE... and reset NAME... edit the server's main "
         "configuration file. Give each value without the file's quotes.\n\n"
-        "hba prints pg_hba.conf; with its passwords only into a file. hba add "
+        "hba prints pg_hba.conf; on a terminal, without passwords. hba add "
         "'RULE', hba remove 'RULE', hba load "
         "FILE and hba edit change it.\n\n"
         "Every node validates a change. The standbys then apply it one by one, "
