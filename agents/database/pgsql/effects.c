@@ -30,6 +30,7 @@
     "SELECT n FROM " names                                                     \
     " n WHERE n <> '' AND NOT EXISTS (SELECT FROM " found ")"
 #define TABLESPACE "pg_tablespace WHERE lower(spcname) = lower(n)"
+#define IGNORED "names a tablespace that is ignored until it exists"
 #define NOT_HERE "makes statements fail in each database that lacks"
 
 /* Each query gets the new value as `v`, and lists what that would harm. */
@@ -47,11 +48,10 @@ static const struct effect {
     TIME_LIMIT("transaction_timeout"),
     TIME_LIMIT("idle_session_timeout"),
     TIME_LIMIT("idle_in_transaction_session_timeout"),
-    {"default_tablespace", LACKS("btrim(v)", TABLESPACE),
-     "names a tablespace that does not exist", true},
+    {"default_tablespace", LACKS("btrim(v)", TABLESPACE), IGNORED, false},
     {"temp_tablespaces",
      LACKS("regexp_split_to_table(v, '\"? *, *\"?|^\"|\"$')", TABLESPACE),
-     "names a tablespace that does not exist", true},
+     IGNORED, false},
     {"default_table_access_method", LACKS("btrim(v)", "pg_am WHERE amname = n"),
      NOT_HERE, false},
     {"default_text_search_config",
