@@ -162,16 +162,19 @@ static bool is_among(const char *pattern, const char *name)
     return pattern != NULL && config_step_matches(pattern, name);
 }
 
-/* Whether a line for the present setting stays beside the new one. */
+/* Whether a line for the present setting stays beside the new one. A value such as ITEM=OFF replaces
+ * ITEM=ON, which could otherwise come later in the file, and win. */
 static bool adds_another(const struct job *job, const char *line)
 {
     const char *value = job->setting.value, *old = line + strcspn(line, "=");
 
+    if (value == NULL || !is_among(job->driver->additive, job->setting.name))
+        return false;
+    const size_t len = strcspn(value, "=");
+
     old += strspn(old, "= \t'\"");
-    return is_among(job->driver->additive, job->setting.name) &&
-           value != NULL &&
-           (strcspn(old, " \t\r'\"#") != strlen(value) ||
-            strstr(old, value) != old);
+    return strncmp(old, value, len) != 0 ||
+           strchr("= \t\r'\"#", old[len]) == NULL;
 }
 
 /* The new line takes the place of the first old one that no rival follows. */
