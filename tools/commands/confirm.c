@@ -40,6 +40,6 @@ bool confirm_group(const struct call *call)
 
 bool confirm_on_terminal(const struct call *call, const char *resource)
 {
-    return !isatty(STDIN_FILENO) || !report_is_text() ||
-           confirm_name(call, "resource", resource);
+    return !isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO) ||
+           !report_is_text() || confirm_name(call, "resource", resource);
 }

@@ -14,7 +14,8 @@ bool confirm_group(const struct call *call);
 /* The same for another `kind` of thing, such as "resource". */
 bool confirm_name(const struct call *call, const char *kind, const char *name);
 
-/* The same for a resource, after a warning. A script is not asked, and goes on. */
+/* The same for a resource, after a warning. A script is not asked, and goes on. Nor is
+ * somebody who has redirected the output, and would not see the question. */
 bool confirm_on_terminal(const struct call *call, const char *resource);
 
 /* For the help of commands that ask so. */
