@@ -231,8 +231,8 @@ static bool note_standbys_work(const struct group *group)
         TREE_EACH (statement, found, "statements")
             cluster_note(
                 group->cluster,
-                "The restart of %s ends a %s of %s, which has run for %" PRIu64
-                " s.",
+                "The restart of %s ends the %s of %s, which has run for "
+                "%" PRIu64 " s.",
                 tree_get_text(member, "node"), tree_get_text(statement, "kind"),
                 tree_get_text(statement, "user"),
                 tree_get_number(statement, "age_s"));
@@ -273,7 +273,7 @@ static bool note_losses(const struct group *group)
     return loses;
 }
 
-/* Returns whether the restart would lose settings, or end a standby's work. */
+/* Returns whether the restart would lose settings, or end a standby's work without leave. */
 static bool make_plan(const struct group *group, const struct call *call,
                       json_t *result)
 {
@@ -302,7 +302,8 @@ static bool make_plan(const struct group *group, const struct call *call,
     add_step(result, "switchover", to);
     add_restart(result, database_primary_or_candidate(group));
     note_emptied_tables(group);
-    const bool ends_work = note_standbys_work(group);
+    const bool ends_work =
+        note_standbys_work(group) && refuses_statements(call);
 
     return note_losses(group) || ends_work;
 }
