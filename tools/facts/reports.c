@@ -590,6 +590,12 @@ bool reports_agree(const struct group *group, const json_t *one,
 {
     char key[128], ours[LINE_BYTES], theirs[LINE_BYTES];
 
+    /* A standby of PostgreSQL runs with its primary's higher limit until its promotion. */
+    snprintf(key, sizeof key, SETTINGS_AS_PRIMARY " %.100s", setting);
+    if (first_line(stored(group, one, "settings"), key, ours) &&
+        first_line(stored(group, other, "settings"), key, theirs) &&
+        strcmp(ours, theirs) != 0)
+        return false;
     snprintf(key, sizeof key, "setting %.100s", setting);
     return first_line(stored(group, one, "settings"), key, ours) &&
            first_line(stored(group, other, "settings"), key, theirs) &&

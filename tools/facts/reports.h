@@ -106,7 +106,7 @@ void reports_add_statements_of(const struct group *group, const json_t *member,
  * node lacks, such as one of another version, is compared among the others. */
 void reports_add_differences(const struct group *group, json_t *to);
 
-/* Whether both members report that setting, with the same value. */
+/* Whether both members report that setting, and would have the same value as the primary. */
 bool reports_agree(const struct group *group, const json_t *one,
                    const json_t *other, const char *setting);
 
