@@ -140,7 +140,8 @@ static void add_files(const struct ocf *ocf, struct settings *settings)
 /* The agent and the server change the first ones themselves. SET PERSIST saves a value outside the files. */
 static void add_exempt(struct mysql_conn *conn, struct settings *settings)
 {
-    buf_printf(&settings->exempt, "clone_*|slave_parallel_*|system_time_zone|");
+    buf_printf(&settings->exempt,
+               "clone_*|gtid_domain_id|slave_parallel_*|system_time_zone|");
     for (bool more =
              !mysql_conn_is_mariadb(conn) &&
              mysql_conn_exec(conn, "SELECT variable_name AS name FROM "
