@@ -5,6 +5,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "agents/database/support/config_secret.h"
 #include "lib/textfile.h"
 #include "tools/config/config_change.h"
 #include "tools/facts/lines.h"
@@ -84,6 +85,15 @@ static int show(struct config_change *change)
         for (char *rest = order->answers[i].output; rest != NULL;)
             add_row(change->result, order->answers[i].node,
                     strsep(&rest, "\n"));
+    }
+    TREE_EACH (row, change->result, "settings") {
+        struct buf shown = {0};
+
+        config_secret_hide_value(tree_get_text(row, "name"),
+                                 tree_get_text(row, "value"), &shown);
+        if (isatty(STDOUT_FILENO))
+            tree_string(row, "value", buf_text(&shown));
+        buf_free(&shown);
     }
     if (report_is_text() && tree_has(change->result, "settings"))
         text_table(change->result, "settings", "NAME:name", "NODES:nodes",

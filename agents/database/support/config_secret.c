@@ -65,3 +65,13 @@ void config_secret_hide(const char *text, struct buf *shown)
                len < line.len ? " " CONFIG_SECRET_HIDDEN : "");
     buf_free(&line);
 }
+
+void config_secret_hide_value(const char *name, const char *value,
+                              struct buf *shown)
+{
+    if (config_secret_is_name(name) && *value != '\0' &&
+        strcasecmp(value, "on") != 0 && strcasecmp(value, "off") != 0)
+        buf_printf(shown, CONFIG_SECRET_HIDDEN);
+    else
+        config_secret_hide(value, shown);
+}

@@ -16,4 +16,8 @@ bool config_secret_is_name(const char *name);
  * Redis account. */
 void config_secret_hide(const char *text, struct buf *shown);
 
+/* Likewise for the value of that setting. All of it is hidden if the name suggests a secret, unless it is a switch or empty. */
+void config_secret_hide_value(const char *name, const char *value,
+                              struct buf *shown);
+
 #endif

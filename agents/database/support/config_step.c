@@ -284,14 +284,12 @@ static int show(struct job *job)
         struct buf shown = {0};
 
         ocf_one_line(buf_text(&setting->running), setting->running.len);
-        config_secret_hide(buf_text(&setting->running), &shown);
-        const bool secret =
-            config_secret_is_name(setting->name) &&
-            !config_step_matches("?(on|off)", buf_text(&setting->running));
-
+        config_secret_hide_value(setting->name, buf_text(&setting->running),
+                                 &shown);
+        /* A script that asks by name needs the value. The tool hides it on a terminal. */
         if (setting->known)
             printf("%s\t%s\t%s\n", setting->name,
-                   secret ? CONFIG_SECRET_HIDDEN : buf_text(&shown),
+                   buf_text(all ? &shown : &setting->running),
                    buf_text(&setting->place));
         else if (!all)
             rc = ORDER_STEP_FAIL("the server has no setting %s", setting->name);
