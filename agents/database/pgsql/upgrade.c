@@ -177,6 +177,13 @@ int pgsql_upgrade_rebuild(void *context, const char *node,
 
 /* --- what the steps share --- */
 
+static void trim_slashes(char *path)
+{
+    for (char *end = strchr(path, '\0'); end > path + 1 && end[-1] == '/';
+         end--)
+        end[-1] = '\0';
+}
+
 static bool begin(const struct order_call *call,
                   struct pgsql_versions *versions)
 {
@@ -190,9 +197,7 @@ static bool begin(const struct order_call *call,
     SET(versions->used.bin, paths->bin);
     SET(versions->used.data, paths->data);
     SET(versions->used.config, paths->config);
-    for (char *end = strchr(versions->used.data, '\0');
-         end > versions->used.data && end[-1] == '/'; end--)
-        end[-1] = '\0';
+    trim_slashes(versions->used.data);
     if (versions->other.number[0] != '\0')
         return true;
     smallfile_read_line(&paths->dir, "PG_VERSION", versions->used.number,
@@ -373,6 +378,8 @@ static void name_other(struct pgsql_versions *versions,
     renumber(versions, used->data, other.data);
     if (*words[2] != '\0')
         SET(other.data, words[2]);
+    trim_slashes(other.bin);
+    trim_slashes(other.data);
     SET(other.config, used->config);
     if (strncmp(used->config, used->data, len) == 0 && used->config[len] == '/')
         snprintf(other.config, sizeof other.config, "%.170s%.80s", other.data,
