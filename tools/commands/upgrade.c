@@ -9,7 +9,9 @@
 #include "lib/buf.h"
 #include "tools/commands/confirm.h"
 #include "tools/commands/ready.h"
+#include "tools/facts/hearsay.h"
 #include "tools/facts/lines.h"
+#include "tools/facts/lost_slots.h"
 #include "tools/order/order.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
@@ -162,22 +164,49 @@ static int find_versions(struct upgrade *upgrade)
     return COMMAND_GOOD;
 }
 
-/* Reads the record. Adds why the database does not serve with all of its standbys, if it does not. */
-static void find_lack(struct upgrade *upgrade, struct buf *why)
+struct lack {
+    struct buf why; /* the database does not serve with all of its standbys */
+    json_t
+        *shown; /* the nodes' reports so far, as keys; NULL: none is printed */
+    uint64_t since_ms; /* when a copy last made progress */
+};
+
+/* A copy that keeps failing repeats its reports, so only a new one is progress. */
+static void add_report(struct lack *lack, const char *node,
+                       const struct health *health)
 {
+    char text[RECORD_NAME_BYTES + HEALTH_WHY_BYTES + 2];
+
+    snprintf(text, sizeof text, "%s: %s", node,
+             health->why[0] != '\0' ? health->why : "it is not ready");
+    hearsay_filter(text, sizeof text);
+    buf_printf(&lack->why, "%s%s", lack->why.len > 0 ? "; " : "", text);
+    if (lack->shown == NULL || json_object_get(lack->shown, text) != NULL)
+        return;
+    json_object_set_new_nocheck(lack->shown, text, json_true());
+    text_paragraph(TEXT_PLAIN, "     ", "%s", text);
+    if (health->state == HEALTH_COPYING)
+        lack->since_ms = ocf_now_ms();
+}
+
+/* Reads the record. False: nothing lacks. */
+static bool find_lack(struct upgrade *upgrade, struct lack *lack)
+{
+    struct buf *why = &lack->why;
     struct record_store_conn *store = order_store(&upgrade->order);
     struct record *record = &upgrade->record;
     struct health all[RECORD_NODES];
     unsigned awaited = 0;
 
+    buf_reset(why);
     if (record_store_group.read(store, record) != 0 ||
         record_store_group.read_health(store, record, all) != 0) {
         buf_printf(why, "%s", store->why);
-        return;
+        return true;
     }
     if (record->ending || answer_of(upgrade, record->primary) == NULL) {
         buf_printf(why, "no node takes writes");
-        return;
+        return true;
     }
     TREE_EACH (answer, upgrade->answers, "nodes") {
         const char *name = tree_get_text(answer, "node");
@@ -185,7 +214,6 @@ static void find_lack(struct upgrade *upgrade, struct buf *why)
         const struct health *health = node != NULL
                                           ? &all[node - record->nodes]
                                           : &(struct health){.why = ""};
-        const char *progress = strstr(health->why, "resynchronized: ");
 
         if (is_delayed(upgrade, name))
             continue;
@@ -196,16 +224,13 @@ static void find_lack(struct upgrade *upgrade, struct buf *why)
         if (record_is_primary(record, name)
                 ? health->state != HEALTH_PRIMARY
                 : !health_replicates(health, record))
-            buf_printf(why, "%s%s: %s", why->len > 0 ? "; " : "", name,
-                       progress != NULL ? strchr(progress, ' ') + 1
-                       : health->state == HEALTH_COPYING ? "it gets a copy"
-                       : health->why[0] != '\0'          ? health->why
-                                                         : "it is not ready");
+            add_report(lack, name, health);
     }
     if (why->len == 0 && awaited > 0 &&
         (record->changing ||
          (record->acks == 0 && cluster_needs_members(upgrade->order.resource))))
         buf_printf(why, "commits do not wait for the standbys yet");
+    return why->len > 0;
 }
 
 /* With `copies`, it prints their progress, and the time counts from the last. */
@@ -214,31 +239,22 @@ static int await_standbys(struct upgrade *upgrade, bool copies)
     const uint64_t limit_ms =
         1000 *
         (copies ? command_number(upgrade->order.call, TIMEOUT) : SETTLE_S);
-    uint64_t since_ms = ocf_now_ms();
-    struct buf why = {0}, shown = {0};
+    struct lack lack = {.shown = copies ? json_object() : NULL,
+                        .since_ms = ocf_now_ms()};
     int code = COMMAND_GOOD;
 
-    for (find_lack(upgrade, &why);
-         why.len > 0 && ocf_now_ms() < since_ms + limit_ms;
-         find_lack(upgrade, &why)) {
-        if (copies && strcmp(buf_text(&why), buf_text(&shown)) != 0) {
-            text_paragraph(TEXT_PLAIN, "     ", "%s", buf_text(&why));
-            buf_reset(&shown);
-            buf_printf(&shown, "%s", buf_text(&why));
-            since_ms =
-                strstr(buf_text(&why), " MB") != NULL ? ocf_now_ms() : since_ms;
-        }
+    while (find_lack(upgrade, &lack) &&
+           ocf_now_ms() < lack.since_ms + limit_ms) {
         fflush(stdout);
         poll(NULL, 0, PAUSE_MS);
-        buf_reset(&why);
     }
-    if (why.len > 0)
+    if (lack.why.len > 0)
         code = report_failure(
             copies ? COMMAND_TIMEOUT : COMMAND_UNSAFE,
             "%s. Repeat the command when %s serves with all standbys",
-            buf_text(&why), upgrade->name);
-    buf_free(&why);
-    buf_free(&shown);
+            buf_text(&lack.why), upgrade->name);
+    buf_free(&lack.why);
+    json_decref(lack.shown);
     return code;
 }
 
@@ -287,23 +303,57 @@ static bool commence(struct upgrade *upgrade, bool asks, int *code)
     return *code == COMMAND_GOOD;
 }
 
-/* False, with an error: a database does not open there, or the primary takes no writes. */
-static bool verify_node(struct upgrade *upgrade, const char *node)
+/* False, with an error. A node with an earlier release lacks the step, and passes. */
+static bool try_step(struct upgrade *upgrade, const char *node,
+                     const char *const *words)
 {
     struct order *order = &upgrade->order;
-    const struct order_answer *answer = &order->answers[0];
-    const char *why = NULL;
 
     order->quiet = true;
-    if (ORDER_STEP(order, node, "upgrade-verify") != COMMAND_GOOD)
-        why = answer->code != OCF_ERR_UNIMPLEMENTED ? answer->text : NULL;
-    else if (record_is_primary(&upgrade->record, node) &&
-             !tree_has(answer->values, "writes"))
-        why = "it takes no writes";
+    const int code = order_step(order, node, words);
+
     order->quiet = false;
-    if (why != NULL)
-        command_error("%s: %s", node, why);
-    return why == NULL;
+    if (code == COMMAND_GOOD)
+        return true;
+    if (order->answers[0].code != OCF_ERR_UNIMPLEMENTED) {
+        command_error("%s: %s", node, order->answers[0].text);
+        return false;
+    }
+    say(upgrade, "%s has an earlier release of hotwarm, without the check %s.",
+        node, words[0]);
+    return true;
+}
+
+/* The login of tools/config/config_login.h. It is demanded even if it has failed before: otherwise a
+ * repeated command would be done, and --finish would delete the way back. */
+static bool admits_clients(struct upgrade *upgrade, const char *node)
+{
+    if (!try_step(upgrade, node,
+                  (const char *const[]){"config-login", "", "settings", NULL}))
+        return false;
+    const char *why = tree_get_text(upgrade->order.answers[0].values, "client");
+
+    if (*why == '\0' || strcmp(why, "ok") == 0)
+        return true;
+    command_error("%s: a new client is refused: %s", node, why);
+    return false;
+}
+
+/* False, with an error: a database does not open there, the primary takes no writes, or a client is refused. */
+static bool verify_node(struct upgrade *upgrade, const char *node)
+{
+    const struct order_answer *answer = &upgrade->order.answers[0];
+
+    if (!try_step(upgrade, node, (const char *const[]){"upgrade-verify", NULL}))
+        return false;
+    if (answer->state == ORDER_DONE &&
+        record_is_primary(&upgrade->record, node) &&
+        !tree_has(answer->values, "writes")) {
+        command_error("%s: it takes no writes", node);
+        return false;
+    }
+    say_warnings(upgrade);
+    return admits_clients(upgrade, node);
 }
 
 /* Waits for the standbys, which log in over the network, and then tries each server. */
@@ -346,6 +396,43 @@ static void renew_reports(struct upgrade *upgrade)
     }
 }
 
+/* Returns a new object, with the names as keys. It is empty if the group cannot be read. */
+static json_t *read_slots(const struct upgrade *upgrade, bool lost)
+{
+    json_t *slots = json_object();
+
+    (lost ? lost_slots_read : lost_slots_read_present)(
+        upgrade->order.resource, upgrade->order.call->run_dir, slots);
+    return slots;
+}
+
+static const char *join_slots(json_t *slots, struct buf *names)
+{
+    const char *name;
+    json_t *value;
+
+    json_object_foreach (slots, name, value) {
+        buf_printf(names, "%s%s", names->len > 0 ? "," : "", name);
+    }
+    return buf_text(names);
+}
+
+/* After renew_reports, which waits for the monitor that finds them. */
+static void say_lost_slots(struct upgrade *upgrade)
+{
+    json_t *slots = read_slots(upgrade, true);
+    struct buf names = {0};
+
+    if (*join_slots(slots, &names) != '\0')
+        say(upgrade,
+            "%s stays degraded, because it has lost replication slots. Create "
+            "each again, resynchronize its consumer, and then type: hotwarm "
+            "acknowledge %s %s",
+            upgrade->name, upgrade->name, buf_text(&names));
+    buf_free(&names);
+    json_decref(slots);
+}
+
 static int conclude(struct upgrade *upgrade)
 {
     int code = verify(upgrade, true);
@@ -358,6 +445,7 @@ static int conclude(struct upgrade *upgrade)
     text_paragraph(TEXT_GOOD,
                    "Done: ", "%s serves with PostgreSQL %" PRIu64 ".",
                    upgrade->name, upgrade->version);
+    say_lost_slots(upgrade);
     if (upgrade->other > 0)
         say(upgrade,
             "To delete the data of version %" PRIu64
@@ -468,7 +556,10 @@ static void describe(struct upgrade *upgrade, const json_t *primary)
         "the database waits for it.",
         alone_s, size_mb, COPY_MB_S, tree_get_text(primary, "node"));
     if (tree_has(primary, "kept_slots"))
-        say(upgrade, "These replication slots are kept: %s.",
+        say(upgrade,
+            "These replication slots are kept: %s. If a consumer has not "
+            "confirmed every change by the shutdown, the upgrade fails after "
+            "the pause; so stop the writers for a slow one.",
             tree_get_text(primary, "kept_slots"));
     if (tree_has(primary, "lost_slots"))
         say(upgrade,
@@ -484,6 +575,13 @@ static void describe(struct upgrade *upgrade, const json_t *primary)
         tree_has(primary, "archive")
             ? " Your archive must accept the WAL of a new database."
             : "");
+    if (tree_has(primary, "archive") &&
+        *cluster_parameter(upgrade->order.resource, "restore_command") == '\0')
+        say(upgrade,
+            "The new version counts its timelines from 1 again. In the old "
+            "version's directory, archiving would fail or overwrite history "
+            "files. So first give each version its own, as with /archive/$(cat "
+            "PG_VERSION)/%%f, or set the parameter restore_command.");
     for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
         const char *given =
             cluster_parameter(upgrade->order.resource, paths[i]);
@@ -542,6 +640,23 @@ static int convert(struct upgrade *upgrade, const json_t *primary, uint64_t to)
                           upgrade->name);
 }
 
+/* The way back takes the report of such a slot for the upgrade's, and ends it. */
+static int check_slots(const struct upgrade *upgrade, const json_t *primary)
+{
+    json_t *slots = read_slots(upgrade, true), *reason;
+    const char *name;
+    int code = COMMAND_GOOD;
+
+    json_object_foreach (slots, name, reason) {
+        if (lines_has_word(tree_get_text(primary, "lost_slots"), name))
+            code = REFUSE("the slot %s has been lost before; resynchronize its "
+                          "consumer, and type: hotwarm acknowledge %s %s",
+                          name, upgrade->name, name);
+    }
+    json_decref(slots);
+    return code;
+}
+
 static int prepare_and_convert(struct upgrade *upgrade, uint64_t to)
 {
     const char *const *given = upgrade->given;
@@ -555,6 +670,10 @@ static int prepare_and_convert(struct upgrade *upgrade, uint64_t to)
          (code = ON_ALL(upgrade, "upgrade-discard")) != COMMAND_GOOD))
         return code;
     puts("Checking:");
+    TREE_EACH (answer, upgrade->answers, "nodes") {
+        if (!admits_clients(upgrade, tree_get_text(answer, "node")))
+            return COMMAND_UNSAFE;
+    }
     code = ON_ALL(upgrade, "upgrade-prepare", RULES_NUMBER(to),
                   given[BINDIR] != NULL ? given[BINDIR] : "",
                   given[PGDATA] != NULL ? given[PGDATA] : "");
@@ -566,7 +685,8 @@ static int prepare_and_convert(struct upgrade *upgrade, uint64_t to)
     if (!tree_has(primary, "pause_s"))
         return give_up(upgrade,
                        REFUSE("the primary has moved: repeat the command"));
-    if (check_releases(upgrade, primary) != COMMAND_GOOD)
+    if (check_releases(upgrade, primary) != COMMAND_GOOD ||
+        check_slots(upgrade, primary) != COMMAND_GOOD)
         return give_up(upgrade, COMMAND_UNSAFE);
     describe(upgrade, primary);
     say_warnings(upgrade);
@@ -603,6 +723,44 @@ static int go_forward(struct upgrade *upgrade)
 
 /* ---- --back and --finish ---- */
 
+/* The old data have the slots as they were at the upgrade. A consumer that has had a slot since then is
+ * ahead of it, and would skip commits. Any other can go on, and the primary reports those that it lacks. */
+static int return_to(struct upgrade *upgrade, const json_t *source,
+                     json_t *present)
+{
+    const json_t *resource = upgrade->order.resource;
+    const char *run_dir = upgrade->order.call->run_dir, *name;
+    const char *primary = upgrade->record.primary;
+    const char *node = tree_get_text(source, "node");
+    json_t *now = cluster_read(), *value;
+    const bool stopped =
+        cluster_is_stopped(now, cluster_resource(now, upgrade->name), primary);
+
+    json_decref(now);
+    json_object_foreach (present, name, value) {
+        if (!lost_slots_add(resource, run_dir, name,
+                            "used with the version that was given up"))
+            return report_failure(COMMAND_UNDECIDED,
+                                  "the replica group does not answer");
+    }
+    const int code =
+        ORDER_STEP(&upgrade->order, stopped ? node : primary, "upgrade-back",
+                   node, tree_get_text(source, "kept"), stopped ? primary : "");
+
+    upgrade->undecided = code == COMMAND_TIMEOUT;
+    if (code != COMMAND_GOOD)
+        return code;
+    json_t *lost = read_slots(upgrade, true);
+
+    json_object_foreach (lost, name, value) {
+        if (!tree_has(present, name))
+            lost_slots_expect(resource, run_dir, name, node);
+    }
+    json_decref(lost);
+    note_change(upgrade, upgrade->other);
+    return conclude(upgrade);
+}
+
 static int go_back(struct upgrade *upgrade)
 {
     const char *primary = upgrade->record.primary;
@@ -613,6 +771,8 @@ static int go_back(struct upgrade *upgrade)
         say(upgrade, "%s has the old version already.", upgrade->name);
         return commence(upgrade, false, &code) ? conclude(upgrade) : code;
     }
+    if (upgrade->other == 0)
+        return REFUSE("no node has the data of an older version");
     TREE_EACH (answer, upgrade->answers, "nodes") {
         const char *node = tree_get_text(answer, "node");
 
@@ -642,21 +802,25 @@ static int go_back(struct upgrade *upgrade)
         " on %s, without unlogged rows. It has no redundancy until another "
         "node has a copy.",
         upgrade->name, upgrade->other, node);
-    if (!commence(upgrade, true, &code))
-        return code;
-    json_t *now = cluster_read();
-    const bool stopped =
-        cluster_is_stopped(now, cluster_resource(now, upgrade->name), primary);
+    json_t *present = json_object();
+    struct buf names = {0};
 
-    json_decref(now);
-    code =
-        ORDER_STEP(&upgrade->order, stopped ? node : primary, "upgrade-back",
-                   node, tree_get_text(source, "kept"), stopped ? primary : "");
-    upgrade->undecided = code == COMMAND_TIMEOUT;
-    if (code != COMMAND_GOOD)
-        return code;
-    note_change(upgrade, upgrade->other);
-    return conclude(upgrade);
+    if (!lost_slots_read_present(upgrade->order.resource,
+                                 upgrade->order.call->run_dir, present)) {
+        code = report_failure(COMMAND_UNDECIDED,
+                              "the replica group does not answer");
+    } else {
+        if (*join_slots(present, &names) != '\0')
+            say(upgrade,
+                "These replication slots are lost, so their consumers must "
+                "resynchronize: %s.",
+                buf_text(&names));
+        if (commence(upgrade, true, &code))
+            code = return_to(upgrade, source, present);
+    }
+    buf_free(&names);
+    json_decref(present);
+    return code;
 }
 
 /* Afterwards, a node overrides only the value that its server was started with (pgsql/versions.h). */
@@ -697,6 +861,7 @@ static int finish(struct upgrade *upgrade)
     if (!commence(upgrade, upgrade->other > 0, &code) ||
         (code = ON_ALL(upgrade, "upgrade-discard")) != COMMAND_GOOD)
         return code;
+    say_warnings(upgrade);
     upgrade->other = 0;
     return conclude(upgrade);
 }

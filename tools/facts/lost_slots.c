@@ -15,20 +15,24 @@
 
 enum { ASK_MS = 3000, NAME_MOST = 63 };
 
-/* `name` may be NULL. NULL after a failure. */
+enum list { LOST, PRESENT };
+
+/* `name` and `value` may be NULL. NULL after a failure. */
 static redisReply *ask(const json_t *resource, const char *run_dir,
-                       const char *command, const char *name)
+                       const char *command, enum list list, const char *name,
+                       const char *value)
 {
     char path[PATH_MAX], key[PATH_MAX];
-    const char *const words[] = {command, key, name};
+    const char *const words[] = {command, key, name, value};
+    const size_t count = value != NULL ? 4 : name != NULL ? 3 : 2;
     redisReply *reply = NULL;
 
     snprintf(path, sizeof path, "%s/%s.sock", run_dir,
              cluster_parameter(resource, "replica_group"));
-    snprintf(key, sizeof key, PGSQL_SLOT_LIST_LOST_KEY,
+    snprintf(key, sizeof key,
+             list == LOST ? PGSQL_SLOT_LIST_LOST_KEY : SLOTS_KEY,
              tree_get_text(resource, "name"));
-    if (ctl_ask(path, ocf_now_ms() + ASK_MS, name != NULL ? 3 : 2, words,
-                &reply) == 0 &&
+    if (ctl_ask(path, ocf_now_ms() + ASK_MS, count, words, &reply) == 0 &&
         reply->type != REDIS_REPLY_ERROR)
         return reply;
     freeReplyObject(reply);
@@ -54,9 +58,10 @@ static void add_slot(json_t *slots, const char *name, const char *stored)
     free(reason);
 }
 
-bool lost_slots_read(const json_t *resource, const char *run_dir, json_t *slots)
+static bool read_list(const json_t *resource, const char *run_dir,
+                      enum list list, json_t *slots)
 {
-    redisReply *reply = ask(resource, run_dir, "HGETALL", NULL);
+    redisReply *reply = ask(resource, run_dir, "HGETALL", list, NULL, NULL);
 
     if (reply == NULL)
         return false;
@@ -66,14 +71,42 @@ bool lost_slots_read(const json_t *resource, const char *run_dir, json_t *slots)
     return true;
 }
 
-bool lost_slots_remove(const json_t *resource, const char *run_dir,
-                       const char *name)
+bool lost_slots_read(const json_t *resource, const char *run_dir, json_t *slots)
 {
-    redisReply *reply = ask(resource, run_dir, "HDEL", name);
-    bool good = reply != NULL;
+    return read_list(resource, run_dir, LOST, slots);
+}
+
+bool lost_slots_read_present(const json_t *resource, const char *run_dir,
+                             json_t *slots)
+{
+    return read_list(resource, run_dir, PRESENT, slots);
+}
+
+static bool is_done(redisReply *reply)
+{
+    const bool good = reply != NULL;
 
     freeReplyObject(reply);
     return good;
+}
+
+bool lost_slots_remove(const json_t *resource, const char *run_dir,
+                       const char *name)
+{
+    return is_done(ask(resource, run_dir, "HDEL", LOST, name, NULL));
+}
+
+bool lost_slots_add(const json_t *resource, const char *run_dir,
+                    const char *name, const char *reason)
+{
+    return is_done(ask(resource, run_dir, "HSET", LOST, name, reason));
+}
+
+bool lost_slots_expect(const json_t *resource, const char *run_dir,
+                       const char *name, const char *node)
+{
+    return is_done(ask(resource, run_dir, "HSET", PRESENT, name, node)) &&
+           lost_slots_remove(resource, run_dir, name);
 }
 
 void lost_slots_take(const struct group *group, const char *run_dir)

@@ -8,7 +8,7 @@
  *
  *   A slot leaves the first only when the server that had it reports that it was dropped. So a
  *   slot that a later primary lacks is lost, whatever has removed it. Only `hotwarm acknowledge`
- *   removes an entry from the second.
+ *   removes an entry from the second, and the way back from an upgrade moves one to the first.
  *
  *   To tell a dropped slot from one that it never had, each node has a file with the slots that
  *   it saw last. A line is a mark and a name:
