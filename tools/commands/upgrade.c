@@ -171,7 +171,8 @@ struct lack {
     uint64_t since_ms; /* when a copy last made progress */
 };
 
-/* A copy that keeps failing repeats its reports, so only a new one is progress. */
+/* A copy that keeps failing repeats its reports, so only a new one is progress. On the way back, the
+ * chosen data are foreign for a moment, and that report would advise to discard them. */
 static void add_report(struct lack *lack, const char *node,
                        const struct health *health)
 {
@@ -181,7 +182,8 @@ static void add_report(struct lack *lack, const char *node,
              health->why[0] != '\0' ? health->why : "it is not ready");
     hearsay_filter(text, sizeof text);
     buf_printf(&lack->why, "%s%s", lack->why.len > 0 ? "; " : "", text);
-    if (lack->shown == NULL || json_object_get(lack->shown, text) != NULL)
+    if (lack->shown == NULL || health->state == HEALTH_FOREIGN ||
+        json_object_get(lack->shown, text) != NULL)
         return;
     json_object_set_new_nocheck(lack->shown, text, json_true());
     text_paragraph(TEXT_PLAIN, "     ", "%s", text);
@@ -303,57 +305,46 @@ static bool commence(struct upgrade *upgrade, bool asks, int *code)
     return *code == COMMAND_GOOD;
 }
 
-/* False, with an error. A node with an earlier release lacks the step, and passes. */
-static bool try_step(struct upgrade *upgrade, const char *node,
-                     const char *const *words)
-{
-    struct order *order = &upgrade->order;
-
-    order->quiet = true;
-    const int code = order_step(order, node, words);
-
-    order->quiet = false;
-    if (code == COMMAND_GOOD)
-        return true;
-    if (order->answers[0].code != OCF_ERR_UNIMPLEMENTED) {
-        command_error("%s: %s", node, order->answers[0].text);
-        return false;
-    }
-    say(upgrade, "%s has an earlier release of hotwarm, without the check %s.",
-        node, words[0]);
-    return true;
-}
-
 /* The login of tools/config/config_login.h. It is demanded even if it has failed before: otherwise a
- * repeated command would be done, and --finish would delete the way back. */
-static bool admits_clients(struct upgrade *upgrade, const char *node)
+ * repeated command would be done, and --finish would delete the way back. NULL: it works. */
+static const char *try_login(struct order *order, const char *node)
 {
-    if (!try_step(upgrade, node,
-                  (const char *const[]){"config-login", "", "settings", NULL}))
-        return false;
-    const char *why = tree_get_text(upgrade->order.answers[0].values, "client");
-
-    if (*why == '\0' || strcmp(why, "ok") == 0)
-        return true;
-    command_error("%s: a new client is refused: %s", node, why);
-    return false;
+    if (ORDER_STEP(order, node, "config-login", "", "settings") != COMMAND_GOOD)
+        return order->answers[0].text;
+    return tree_is(order->answers[0].values, "client", "ok")
+               ? NULL
+               : tree_get_text(order->answers[0].values, "client");
 }
 
 /* False, with an error: a database does not open there, the primary takes no writes, or a client is refused. */
 static bool verify_node(struct upgrade *upgrade, const char *node)
 {
-    const struct order_answer *answer = &upgrade->order.answers[0];
+    struct order *order = &upgrade->order;
+    const struct order_answer *answer = &order->answers[0];
+    const char *why = NULL, *what = "";
 
-    if (!try_step(upgrade, node, (const char *const[]){"upgrade-verify", NULL}))
-        return false;
-    if (answer->state == ORDER_DONE &&
-        record_is_primary(&upgrade->record, node) &&
-        !tree_has(answer->values, "writes")) {
-        command_error("%s: it takes no writes", node);
-        return false;
+    order->quiet = true;
+    const int code = ORDER_STEP(order, node, "upgrade-verify");
+
+    if (code != COMMAND_GOOD && answer->code == OCF_ERR_UNIMPLEMENTED) {
+        say(upgrade,
+            "No login was tried on %s, which has an earlier release of "
+            "hotwarm.",
+            node);
+    } else if (code != COMMAND_GOOD) {
+        why = answer->text;
+    } else if (record_is_primary(&upgrade->record, node) &&
+               !tree_has(answer->values, "writes")) {
+        why = "it takes no writes";
+    } else {
+        say_warnings(upgrade);
+        what = "a new client is refused: ";
+        why = try_login(order, node);
     }
-    say_warnings(upgrade);
-    return admits_clients(upgrade, node);
+    order->quiet = false;
+    if (why != NULL)
+        command_error("%s: %s%s", node, what, why);
+    return why == NULL;
 }
 
 /* Waits for the standbys, which log in over the network, and then tries each server. */
@@ -671,7 +662,7 @@ static int prepare_and_convert(struct upgrade *upgrade, uint64_t to)
         return code;
     puts("Checking:");
     TREE_EACH (answer, upgrade->answers, "nodes") {
-        if (!admits_clients(upgrade, tree_get_text(answer, "node")))
+        if (!verify_node(upgrade, tree_get_text(answer, "node")))
             return COMMAND_UNSAFE;
     }
     code = ON_ALL(upgrade, "upgrade-prepare", RULES_NUMBER(to),
