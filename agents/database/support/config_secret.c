@@ -4,6 +4,7 @@
 #include <fnmatch.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 static const char NAMES[] =
     "*@(pass|password|passwd*|passphrase*|pwd|auth|secret*|token|salt|"
