@@ -33,7 +33,7 @@ static size_t word_length(const char *at)
     return len;
 }
 
-/* How much of the line comes before a secret. A name that is part of a path is none. */
+/* How much of the line comes before a secret. A name that is part of a path is none, nor is the shell's $PWD. */
 static size_t open_length(const char *line)
 {
     const bool account = matches("*([ \t#])user+([ \t])[!= \t]*", line);
@@ -44,6 +44,7 @@ static size_t open_length(const char *line)
 
         snprintf(word, sizeof word, "%.*s", (int)len, line + at);
         if (config_secret_is_name(word) && (at == 0 || line[at - 1] != '/') &&
+            !(at > 0 && line[at - 1] == '$' && strcmp(word, "PWD") == 0) &&
             rest[strspn(rest, " \t\r")] != '\0')
             return at + len;
         if (matches("://*([!/@: ]):*@*", rest))

@@ -30,6 +30,7 @@ static void a_secret_within_a_value_is_cut_off(void **state)
                  "app.link = 'host=a password (hidden)");
     assert_shown("app.url = 'https://me:x@host/'",
                  "app.url = 'https://me (hidden)");
+    assert_shown("app.odbc = 'UID=a;PWD=x'", "app.odbc = 'UID=a;PWD (hidden)");
     assert_shown("user app on >x ~* +@all", "user app on (hidden)");
     assert_shown("user app on \">x y\"", "user app on (hidden)");
     assert_shown("user default on #5e88 ~*", "user default on (hidden)");
@@ -46,6 +47,7 @@ static void other_lines_stay(void **state)
         "user = mysql # the server's",
         "ssl_key = /etc/ssl/server.key # renewed",
         "password_encryption = md5",
+        "archive_command = 'pgbackrest --pg1-path=\"$PWD\" archive-push %p'",
         "host all all 10.0.0.0/8 password",
         "app.url = 'https://host:8443/path'"};
 
