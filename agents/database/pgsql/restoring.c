@@ -79,13 +79,18 @@ static bool set_command(struct pgsql_session *session,
     return changed;
 }
 
-/* Once the standby has its final command, no monitor connects to the source. */
+/* Once the standby has its final command, no monitor connects to the source. A delayed standby that replays its own
+ * WAL would call the command for each segment, and be restarted each time if it hangs. So it gets none until it streams. */
 void pgsql_restoring_resume(struct pgsql_session *session,
                             const struct driver_status *status)
 {
     struct buf room = {0};
 
-    if (lacks_command(session, make_command(session->ocf, false, &room)))
+    if (lacks_command(session, make_command(session->ocf, false, &room)) &&
+        PGSQL_CONN_HOLDS(session->conn,
+                         "current_setting('restore_command') <> '' OR EXISTS "
+                         "(SELECT FROM pg_stat_get_wal_receiver() WHERE "
+                         "status = 'streaming')"))
         set_command(session, pgsql_receiver_find_fork(session, status->source,
                                                       &status->position));
     buf_free(&room);
