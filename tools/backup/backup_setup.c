@@ -59,6 +59,7 @@ static int make_plan(struct backup *backup, struct plan *plan)
              backup_answer(backup, "archive"));
     choose(order, plan, "restore_command", backup_answer(backup, "restore"),
            "");
+    choose(order, plan, "backup_keep", given[BACKUP_KEEP], "");
     const int code = check_nodes(backup);
 
     snprintf(every, sizeof every, "%uh",
