@@ -324,8 +324,9 @@ static void warn(const struct backup *backup, const char *node)
         TEXT_BAD, "Loss: ",
         "%s then restarts without all later commits, also those made "
         "during the restore, and without "
-        "replication slots and the rows of unlogged tables. Subscriptions do "
-        "not get the later changes again. Until a "
+        "replication slots and the rows of unlogged tables. Its subscriptions "
+        "go on at once, but do not get the discarded changes again, and its "
+        "subscribers keep them: copy those tables anew. Until a "
         "standby has the restored data, there is no redundancy, "
         "and with sync_strict writes wait. Delayed standbys and a second "
         "site need them too. %s keeps its old data.",
