@@ -14,6 +14,7 @@
 enum backup_option {
     BACKUP_CHECK,
     BACKUP_REPOSITORY,
+    BACKUP_STANZA,
     BACKUP_KEEP,
     BACKUP_EVERY,
     BACKUP_HOUR,

@@ -11,12 +11,18 @@
 #include "tools/output/report.h"
 #include "tools/output/text.h"
 
+enum { STANZA_BYTES = 64 };
+
 static const struct usage_option options[BACKUP_OPTIONS] = {
     [BACKUP_CHECK] = {.name = "check", .text = "Only shows what would happen."},
     [BACKUP_REPOSITORY] = {.name = "repository",
                            .value = "DIR",
                            .text = "A directory that all nodes share, in place "
                                    "of repo1-path in pgbackrest.conf."},
+    [BACKUP_STANZA] = {.name = "stanza",
+                       .value = "NAME",
+                       .text = "pgBackRest's name of the database. Without "
+                               "it: the one in use, or the resource's."},
     [BACKUP_KEEP] = {.name = "keep",
                      .value = "N",
                      .text = "setup: how many full backups are kept. Without "
@@ -72,18 +78,20 @@ static const struct action {
     int (*run)(struct backup *backup);
 } actions[] = {
     {"setup",
-     "check repository keep every hour without-redundancy long-statements",
+     "check repository stanza keep every hour without-redundancy "
+     "long-statements",
      true, backup_setup},
     {"run", "check full", true, run},
-    {"test", "check repository node", false, backup_restore},
-    {"restore", "check repository node to replace", false, backup_restore},
+    {"test", "check repository stanza node", false, backup_restore},
+    {"restore", "check repository stanza node to replace", false, backup_restore},
     {"discard", "check", false, backup_discard},
     {0}};
 
 static int check_line(struct backup *backup, const struct action *action)
 {
     const char *to = backup->given[BACKUP_TO],
-               *path = backup->given[BACKUP_REPOSITORY];
+               *path = backup->given[BACKUP_REPOSITORY],
+               *stanza = backup->given[BACKUP_STANZA];
     const char *fault = backup_time_parse(to != NULL ? to : "latest",
                                           time(NULL), backup->target);
 
@@ -108,6 +116,12 @@ static int check_line(struct backup *backup, const struct action *action)
                               "--repository must be an absolute path of "
                               "letters, digits and -_.+@:; set any other in "
                               "/etc/pgbackrest.conf");
+    if (stanza != NULL && (strlen(stanza) > STANZA_BYTES ||
+                           fnmatch("+([-A-Za-z0-9_.])", stanza, FNM_EXTMATCH)))
+        return report_failure(COMMAND_USAGE,
+                              "--stanza is '%s', but must have 1 to %d "
+                              "letters, digits or -_.",
+                              stanza, STANZA_BYTES);
     return COMMAND_GOOD;
 }
 

@@ -316,6 +316,14 @@ static int swap(struct backup *backup, const char *node)
     return code;
 }
 
+/* Whether the backups may be others than the database's own. */
+static bool is_elsewhere(const struct backup *backup)
+{
+    return backup->given[BACKUP_REPOSITORY] != NULL ||
+           backup->given[BACKUP_STANZA] != NULL ||
+           !tree_has(backup->order.parameters, "backup_every");
+}
+
 static void warn(const struct backup *backup, const char *node)
 {
     const struct order *order = &backup->order;
@@ -331,8 +339,7 @@ static void warn(const struct backup *backup, const char *node)
         "and with sync_strict writes wait. Delayed standbys and a second "
         "site need them too. %s keeps its old data.",
         order->name, node);
-    if (backup->given[BACKUP_REPOSITORY] != NULL ||
-        !tree_has(order->parameters, "backup_every"))
+    if (is_elsewhere(backup))
         text_paragraph(TEXT_BAD, "Warning: ",
                        "This writes to the repository. If the backups are of "
                        "another cluster, that cluster must be gone, or the "
@@ -359,15 +366,13 @@ static int replace(struct backup *backup, const char *node, bool swapped)
     text_plain("%s has its primary on %s.", order->name, backup->primary);
     const bool is_set_up = tree_has(order->parameters, "backup_every");
 
-    /* --repository names only where the data came from. */
+    /* --repository and --stanza name only where the data came from. */
     tree_string(order->parameters, "restore_command",
                 cluster_parameter(order->resource, "restore_command"));
     /* A full one would expire the backups that a second try needs. */
     if (!is_set_up || backup_run(backup, "diff") != COMMAND_GOOD)
-        tree_text(
-            backup->result, "command", "hotwarm backup %s %s", order->name,
-            is_set_up && backup->given[BACKUP_REPOSITORY] == NULL ? "run"
-                                                                  : "setup");
+        tree_text(backup->result, "command", "hotwarm backup %s %s",
+                  order->name, is_elsewhere(backup) ? "setup" : "run");
     tree_text(backup->result, "summary",
               "%s has the restored data, which the other nodes now take. The "
               "old data stay on %s until you delete %s%s",
@@ -413,6 +418,15 @@ static int restore_beside(struct backup *backup, const char *node)
     return code;
 }
 
+/* The nodes' steps take pgBackRest's options from restore_command. */
+static void add_option(struct order *order, const char *name, const char *value)
+{
+    if (value != NULL)
+        tree_text(order->parameters, "restore_command", "%s --%s=%s",
+                  tree_get_text(order->parameters, "restore_command"), name,
+                  value);
+}
+
 int backup_restore(struct backup *backup)
 {
     struct order *order = &backup->order;
@@ -425,10 +439,8 @@ int backup_restore(struct backup *backup)
         strcmp(order_noted(order, "target"), backup->target) == 0;
 
     tree_string(backup->result, "target", backup->target);
-    if (backup->given[BACKUP_REPOSITORY] != NULL)
-        tree_text(order->parameters, "restore_command", "%s --repo1-path=%s",
-                  cluster_parameter(order->resource, "restore_command"),
-                  backup->given[BACKUP_REPOSITORY]);
+    add_option(order, "repo1-path", backup->given[BACKUP_REPOSITORY]);
+    add_option(order, "stanza", backup->given[BACKUP_STANZA]);
     /* Another order may need a primary to finish. */
     order->overrides = *backup->primary == '\0';
     if (code == COMMAND_GOOD && replaces)

@@ -53,7 +53,9 @@ static int make_plan(struct backup *backup, struct plan *plan)
     char every[32];
 
     if (BACKUP_STEP(backup, backup->primary, "backup-commands",
-                    given[BACKUP_REPOSITORY]) != COMMAND_GOOD)
+                    given[BACKUP_REPOSITORY] != NULL ? given[BACKUP_REPOSITORY]
+                                                     : "",
+                    given[BACKUP_STANZA]) != COMMAND_GOOD)
         return COMMAND_UNSAFE;
     snprintf(plan->archive, sizeof plan->archive, "archive_command=%s",
              backup_answer(backup, "archive"));
