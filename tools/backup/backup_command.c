@@ -18,7 +18,8 @@ static const struct usage_option options[BACKUP_OPTIONS] = {
     [BACKUP_REPOSITORY] = {.name = "repository",
                            .value = "DIR",
                            .text = "A directory that all nodes share, in place "
-                                   "of repo1-path in pgbackrest.conf."},
+                                   "of repo1-path in pgbackrest.conf. restore and "
+                                   "test also take repo2, and so on."},
     [BACKUP_STANZA] = {.name = "stanza",
                        .value = "NAME",
                        .text = "pgBackRest's name of the database. Without "
@@ -110,12 +111,16 @@ static int check_line(struct backup *backup, const struct action *action)
                               "--to %s; give a time such as '2026-03-01 "
                               "12:00:00+01', or latest",
                               fault != NULL ? fault : "is missing");
+    if (path != NULL && action->run == backup_restore &&
+        fnmatch("repo[1-9]?([0-9])?([0-9])", path, FNM_EXTMATCH) == 0)
+        path = NULL;
     if (path != NULL && (strlen(path) >= COMMAND_DIR_BYTES || *path != '/' ||
                          fnmatch("*[!-A-Za-z0-9_./+@:]*", path, 0) == 0))
         return report_failure(COMMAND_USAGE,
                               "--repository must be an absolute path of "
                               "letters, digits and -_.+@:; set any other in "
-                              "/etc/pgbackrest.conf");
+                              "/etc/pgbackrest.conf. restore and test also "
+                              "take a name from there, such as repo2");
     if (stanza != NULL && (strlen(stanza) > STANZA_BYTES ||
                            fnmatch("+([-A-Za-z0-9_.])", stanza, FNM_EXTMATCH)))
         return report_failure(COMMAND_USAGE,

@@ -431,6 +431,7 @@ int backup_restore(struct backup *backup)
 {
     struct order *order = &backup->order;
     const bool replaces = backup->given[BACKUP_REPLACE] != NULL;
+    const char *repository = backup->given[BACKUP_REPOSITORY];
     int code = choose_node(backup);
     const char *node = tree_get_text(backup->result, "node");
     const bool swapped =
@@ -439,8 +440,11 @@ int backup_restore(struct backup *backup)
         strcmp(order_noted(order, "target"), backup->target) == 0;
 
     tree_string(backup->result, "target", backup->target);
-    add_option(order, "repo1-path", backup->given[BACKUP_REPOSITORY]);
     add_option(order, "stanza", backup->given[BACKUP_STANZA]);
+    if (repository != NULL && *repository != '/')
+        add_option(order, "repo", repository + strlen("repo"));
+    else
+        add_option(order, "repo1-path", repository);
     /* Another order may need a primary to finish. */
     order->overrides = *backup->primary == '\0';
     if (code == COMMAND_GOOD && replaces)
