@@ -9,6 +9,17 @@
 
 enum { PRIMARY_MS = 600000 };
 
+void backup_warn(struct backup *backup, const char *node, const char *text)
+{
+    if (tree_find(backup->result, "warnings", "text", text) != NULL)
+        return;
+    json_t *warning = tree_append(backup->result, "warnings");
+
+    tree_string(warning, "node", node);
+    tree_string(warning, "text", text);
+    text_paragraph(TEXT_DOUBTFUL, "Warning: ", "%s: %s", node, text);
+}
+
 static void take_warnings(struct backup *backup,
                           const struct order_answer *answer)
 {
@@ -23,14 +34,7 @@ static void take_warnings(struct backup *backup,
         line += strlen(name);
         snprintf(text, sizeof text, "%.*s", (int)(end - line), line);
         ocf_one_line(text, strlen(text));
-        if (tree_find(backup->result, "warnings", "text", text) != NULL)
-            continue;
-        json_t *warning = tree_append(backup->result, "warnings");
-
-        tree_string(warning, "node", answer->node);
-        tree_string(warning, "text", text);
-        text_paragraph(TEXT_DOUBTFUL, "Warning: ", "%s: %s", answer->node,
-                       text);
+        backup_warn(backup, answer->node, text);
     }
 }
 

@@ -39,7 +39,10 @@ struct backup {
     json_t *result;
 };
 
-/* As ORDER_STEP. Prints each of the nodes' warnings once, and adds it to the result. */
+/* Prints each text once, and adds it to the result. */
+void backup_warn(struct backup *backup, const char *node, const char *text);
+
+/* As ORDER_STEP, with backup_warn for the nodes' warnings. */
 int backup_step(struct backup *backup, const char *nodes,
                 const char *const *words);
 #define BACKUP_STEP(backup, nodes, ...)                                        \

@@ -1,8 +1,10 @@
 /* hotwarm backup setup: checks the repository on all nodes, and turns on the archive and the timer. */
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "tools/backup/backup.h"
+#include "tools/commands/confirm.h"
 #include "tools/config/config_change.h"
 #include "tools/facts/reports.h"
 #include "tools/output/report.h"
@@ -12,6 +14,7 @@ struct plan {
     char archive[2 * BACKUP_TEXT_BYTES];
     const char *settings[4];
     json_t *changes; /* of the parameters */
+    bool deletes;    /* backups that would have stayed */
 };
 
 /* Without a given value, a parameter that is set stays as it is. */
@@ -74,6 +77,10 @@ static int make_plan(struct backup *backup, struct plan *plan)
     if (strcmp(backup_answer(backup, "archive_timeout"), "0") == 0 ||
         *order_noted(order, "timeout") != '\0')
         plan->settings[2] = "archive_timeout=5min";
+    plan->deletes =
+        code == COMMAND_GOOD && *backup_answer(backup, "shortens") != '\0';
+    if (plan->deletes)
+        backup_warn(backup, backup->primary, backup_answer(backup, "shortens"));
     BACKUP_STEP(backup, backup->primary, "backup-probe");
     return code;
 }
@@ -114,6 +121,10 @@ static int apply(struct backup *backup, const struct plan *plan)
 {
     struct order *order = &backup->order;
 
+    /* A script is warned, and goes on. */
+    if (plan->deletes && isatty(STDIN_FILENO) && report_is_text() &&
+        !confirm_name(order->call, "resource", order->name))
+        return COMMAND_UNSAFE;
     if (BACKUP_STEP(backup, backup->primary, "backup-create"))
         return COMMAND_FAILED;
     /* Only a stanza shows whether each node has the repository's key. */
