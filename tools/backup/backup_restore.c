@@ -364,6 +364,7 @@ static int replace(struct backup *backup, const char *node, bool swapped)
     if (order_finish(order) || backup_await_primary(backup))
         return COMMAND_FAILED;
     text_plain("%s has its primary on %s.", order->name, backup->primary);
+    const char *stanza = backup->given[BACKUP_STANZA];
     const bool is_set_up = tree_has(order->parameters, "backup_every");
 
     /* --repository and --stanza name only where the data came from. */
@@ -371,8 +372,10 @@ static int replace(struct backup *backup, const char *node, bool swapped)
                 cluster_parameter(order->resource, "restore_command"));
     /* A full one would expire the backups that a second try needs. */
     if (!is_set_up || backup_run(backup, "diff") != COMMAND_GOOD)
-        tree_text(backup->result, "command", "hotwarm backup %s %s",
-                  order->name, is_elsewhere(backup) ? "setup" : "run");
+        tree_text(backup->result, "command", "hotwarm backup %s %s%s%s",
+                  order->name, is_elsewhere(backup) ? "setup" : "run",
+                  stanza != NULL ? " --stanza " : "",
+                  stanza != NULL ? stanza : "");
     tree_text(backup->result, "summary",
               "%s has the restored data, which the other nodes now take. The "
               "old data stay on %s until you delete %s%s",
