@@ -17,9 +17,10 @@ static const struct usage_option options[BACKUP_OPTIONS] = {
     [BACKUP_CHECK] = {.name = "check", .text = "Only shows what would happen."},
     [BACKUP_REPOSITORY] = {.name = "repository",
                            .value = "DIR",
-                           .text = "A directory that all nodes share, in place "
-                                   "of repo1-path in pgbackrest.conf. restore and "
-                                   "test also take repo2, and so on."},
+                           .text =
+                               "A directory that all nodes share, in place "
+                               "of repo1-path in pgbackrest.conf. restore and "
+                               "test also take repo2, and so on."},
     [BACKUP_STANZA] = {.name = "stanza",
                        .value = "NAME",
                        .text = "pgBackRest's name of the database. Without "
@@ -77,16 +78,16 @@ static const struct action {
     const char *name, *options;
     bool needs_primary;
     int (*run)(struct backup *backup);
-} actions[] = {
-    {"setup",
-     "check repository stanza keep every hour without-redundancy "
-     "long-statements",
-     true, backup_setup},
-    {"run", "check full", true, run},
-    {"test", "check repository stanza node", false, backup_restore},
-    {"restore", "check repository stanza node to replace", false, backup_restore},
-    {"discard", "check", false, backup_discard},
-    {0}};
+} actions[] = {{"setup",
+                "check repository stanza keep every hour without-redundancy "
+                "long-statements",
+                true, backup_setup},
+               {"run", "check full", true, run},
+               {"test", "check repository stanza node", false, backup_restore},
+               {"restore", "check repository stanza node to replace", false,
+                backup_restore},
+               {"discard", "check", false, backup_discard},
+               {0}};
 
 static int check_line(struct backup *backup, const struct action *action)
 {
