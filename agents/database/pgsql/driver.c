@@ -14,8 +14,16 @@
 #include "agents/database/pgsql/site.h"
 #include "agents/database/pgsql/sync.h"
 #include "agents/database/pgsql/upgrade.h"
+#include "agents/database/pgsql/upkeep.h"
 
-const struct driver pgsql_driver = {.monitor = pgsql_upgrade_monitor,
+static int monitor(void *context, struct driver_status *status)
+{
+    const int rc = pgsql_upgrade_before_monitor(context);
+
+    return rc == 0 ? pgsql_upkeep_and_report(context, status) : rc;
+}
+
+const struct driver pgsql_driver = {.monitor = monitor,
                                     .inspect = pgsql_inspect,
                                     .describe = pgsql_describe,
                                     .retain = pgsql_retention_tend,

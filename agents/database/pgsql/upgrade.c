@@ -25,7 +25,6 @@
 #include "agents/database/pgsql/shutdown.h"
 #include "agents/database/pgsql/start.h"
 #include "agents/database/pgsql/status.h"
-#include "agents/database/pgsql/upkeep.h"
 #include "agents/database/pgsql/versions.h"
 #include "agents/database/rules/override.h"
 #include "agents/database/support/incident.h"
@@ -135,9 +134,8 @@ bool pgsql_upgrade_before_start(struct pgsql_session *session)
 }
 
 /* A step of the resident process would compete with the primary, which is about to open. */
-int pgsql_upgrade_monitor(void *context, struct driver_status *status)
+int pgsql_upgrade_before_monitor(struct pgsql_session *session)
 {
-    struct pgsql_session *session = context;
     struct pgsql_versions versions;
     struct driver_status old = {.writable = false};
     int rc;
@@ -146,7 +144,7 @@ int pgsql_upgrade_monitor(void *context, struct driver_status *status)
         return 1;
     if (session->database->urgent || pgsql_start_is_primary(&session->paths) ||
         !is_outdated(session->ocf, &versions))
-        return pgsql_upkeep_and_report(context, status);
+        return 0;
     versions.kept[0] = '\0';
     rc = is_newer(&versions) ? pgsql_demote(session) : 1;
     if (rc == EINPROGRESS || rc == EBUSY)
@@ -159,9 +157,7 @@ int pgsql_upgrade_monitor(void *context, struct driver_status *status)
         return 1;
     rc = start(session);
     pgsql_paths_remove(&session->paths, UNUSED);
-    if (rc == EINPROGRESS)
-        return EBUSY;
-    return rc == 0 ? pgsql_upkeep_and_report(context, status) : rc;
+    return rc == EINPROGRESS ? EBUSY : rc;
 }
 
 int pgsql_upgrade_rebuild(void *context, const char *node,

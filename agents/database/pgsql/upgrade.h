@@ -36,8 +36,11 @@ extern const struct order_step pgsql_upgrade_steps[];
 /* Before the server's paths are needed for a start. False with a reason. */
 bool pgsql_upgrade_before_start(struct pgsql_session *session);
 
-/* `monitor` and `rebuild` of driver.h, with that rule. */
-int pgsql_upgrade_monitor(void *context, struct driver_status *status);
+/* Restarts a standby with the adopted version, if it runs the other one. 0: the monitor can go on.
+ * Otherwise as `monitor` of driver.h. */
+int pgsql_upgrade_before_monitor(struct pgsql_session *session);
+
+/* `rebuild` of driver.h, with that rule. */
 int pgsql_upgrade_rebuild(void *context, const char *node,
                           char ticket[RECORD_TICKET_BYTES]);
 
