@@ -3,7 +3,7 @@
 agent_names = balancer replica service vip
 agentdir = $(pkglibexecdir)
 agent_PROGRAMS = agents/agent
-dist_agent_SCRIPTS = agents/database/support/hotwarm-unit
+dist_agent_SCRIPTS = agents/database/server/hotwarm-unit
 
 # Each database of kinds.def adds to these lists.
 driver_sources =
@@ -69,21 +69,21 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/common/program.c agents/common/program.h \
 	agents/common/runfile.c agents/common/runfile.h \
 	agents/database/node/action.c agents/database/node/action.h \
-	agents/database/support/budget.c agents/database/support/budget.h \
-	agents/database/support/config_file.c agents/database/support/config_file.h \
-	agents/database/support/config_secret.c agents/database/support/config_secret.h \
-	agents/database/support/config_step.c agents/database/support/config_step.h \
-	agents/database/support/copy_attempts.c agents/database/support/copy_attempts.h \
-	agents/database/support/copy_cause.c agents/database/support/copy_cause.h \
-	agents/database/support/incident.c agents/database/support/incident.h \
-	agents/database/support/copy_job.c agents/database/support/copy_job.h \
-	agents/database/support/last_error.c agents/database/support/last_error.h \
-	agents/database/support/old_data.c agents/database/support/old_data.h \
-	agents/database/support/order_step.c agents/database/support/order_step.h \
-	agents/database/support/setback.c agents/database/support/setback.h \
-	agents/database/support/smallfile.c agents/database/support/smallfile.h \
-	agents/database/support/startup.c agents/database/support/startup.h \
-	agents/database/support/cluster_secret.c agents/database/support/cluster_secret.h \
+	agents/database/runtime/budget.c agents/database/runtime/budget.h \
+	agents/database/order/config_file.c agents/database/order/config_file.h \
+	agents/database/order/config_secret.c agents/database/order/config_secret.h \
+	agents/database/order/config_step.c agents/database/order/config_step.h \
+	agents/database/copy/copy_attempts.c agents/database/copy/copy_attempts.h \
+	agents/database/copy/copy_cause.c agents/database/copy/copy_cause.h \
+	agents/database/runtime/incident.c agents/database/runtime/incident.h \
+	agents/database/copy/copy_job.c agents/database/copy/copy_job.h \
+	agents/database/server/last_error.c agents/database/server/last_error.h \
+	agents/database/copy/old_data.c agents/database/copy/old_data.h \
+	agents/database/order/order_step.c agents/database/order/order_step.h \
+	agents/database/runtime/setback.c agents/database/runtime/setback.h \
+	agents/database/runtime/smallfile.c agents/database/runtime/smallfile.h \
+	agents/database/server/startup.c agents/database/server/startup.h \
+	agents/database/runtime/cluster_secret.c agents/database/runtime/cluster_secret.h \
 	agents/database/actions/database.c agents/database/actions/database.h \
 	agents/database/rules/decision.c agents/database/rules/decision.h \
 	agents/database/rules/needed.c agents/database/rules/needed.h \
@@ -100,10 +100,10 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/report/kept.c agents/database/report/kept.h \
 	agents/database/report/outdated.c agents/database/report/outdated.h \
 	agents/database/report/settings.c agents/database/report/settings.h \
-	agents/database/support/disk.c agents/database/support/disk.h \
+	agents/database/runtime/disk.c agents/database/runtime/disk.h \
 	agents/database/driver.h \
-	agents/database/support/drill_step.c agents/database/support/drill_step.h \
-	agents/database/support/durable.c agents/database/support/durable.h \
+	agents/database/order/drill_step.c agents/database/order/drill_step.h \
+	agents/database/runtime/durable.c agents/database/runtime/durable.h \
 	agents/database/flow/failover.c agents/database/flow/failover.h \
 	agents/database/flow/failover_lease.c \
 	agents/database/flow/failover_copy.c agents/database/flow/failover_monitor.c \
@@ -136,9 +136,9 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/pulse/server_probe.c agents/database/pulse/server_probe.h \
 	agents/database/actions/lifecycle.c agents/database/actions/lifecycle.h \
 	agents/database/node/role.c agents/database/node/role.h \
-	agents/database/support/process.c agents/database/support/process.h \
-	agents/database/support/trouble.c \
-	agents/database/support/run_dir.c agents/database/support/run_dir.h \
+	agents/database/runtime/process.c agents/database/runtime/process.h \
+	agents/database/runtime/trouble.c \
+	agents/database/runtime/run_dir.c agents/database/runtime/run_dir.h \
 	agents/database/rules/fitness.c agents/database/rules/fitness.h \
 	agents/database/node/halt.c agents/database/node/halt.h \
 	agents/database/kinds.def \
@@ -149,11 +149,11 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/flow/placement.c agents/database/flow/placement.h \
 	agents/database/node/pooler.c agents/database/node/pooler.h \
 	agents/database/node/ports.c agents/database/node/ports.h \
-	agents/database/support/route.c agents/database/support/route.h \
+	agents/database/runtime/route.c agents/database/runtime/route.h \
 	agents/database/actions/probe.c agents/database/actions/probe.h \
 	agents/database/rules/provenance.c agents/database/rules/provenance.h \
-	agents/database/support/unit.c agents/database/support/unit.h \
-	agents/database/support/unmanaged.c agents/database/support/unmanaged.h \
+	agents/database/server/unit.c agents/database/server/unit.h \
+	agents/database/server/unmanaged.c agents/database/server/unmanaged.h \
 	agents/database/routing/http_check.c agents/database/routing/http_check.h \
 	agents/database/actions/http_source.c agents/database/actions/http_source.h \
 	agents/database/routing/role_command.c agents/database/routing/role_command.h \
@@ -216,13 +216,13 @@ agents_agent_LDFLAGS = $(AM_LDFLAGS) -Wl,--as-needed
 
 # Preloaded into pg_rewind, which has no sanitizer.
 agent_PROGRAMS += hotwarm-rewind-filter.so
-hotwarm_rewind_filter_so_SOURCES = agents/database/pgsql/rewind_filter.c
+hotwarm_rewind_filter_so_SOURCES = agents/database/pgsql/copy/rewind_filter.c
 hotwarm_rewind_filter_so_CFLAGS = -std=gnu11 $(WARN_CFLAGS) -fPIC
 hotwarm_rewind_filter_so_LDFLAGS = -shared
 hotwarm_rewind_filter_so_LDADD = $(DLOPEN_LIBS)
 
 agent_PROGRAMS += hotwarm-restoring-links.so
-hotwarm_restoring_links_so_SOURCES = agents/database/pgsql/restoring_links.c
+hotwarm_restoring_links_so_SOURCES = agents/database/pgsql/replication/restoring_links.c
 hotwarm_restoring_links_so_CFLAGS = -std=gnu11 $(WARN_CFLAGS) -fPIC
 hotwarm_restoring_links_so_LDFLAGS = -shared
 hotwarm_restoring_links_so_LDADD =

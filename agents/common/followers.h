@@ -2,7 +2,7 @@
  *
  * WHAT
  *   A follower, such as an address, runs on every node, and registers in the database's
- *   directory there (database/support/run_dir.h). The database calls its action `follow`
+ *   directory there (database/runtime/run_dir.h). The database calls its action `follow`
  *   (callback.h).
  *
  *   `follow` takes followers_lock and then reads the role. So it does not matter in which

@@ -332,9 +332,9 @@ struct unit;
 struct database_kind {
     const struct driver *driver;
     const struct handback_driver *handback; /* for hotwarm leave */
-    /* Tables of steps (support/order_step.h), then NULL. May be NULL. */
+    /* Tables of steps (order/order_step.h), then NULL. May be NULL. */
     const struct order_step *const *orders;
-    const struct drill_driver *drill; /* support/drill_step.h */
+    const struct drill_driver *drill; /* order/drill_step.h */
 
     /* How to install the server, if no version of it is installed and no parameter names
      * its executable; else NULL. Such a node cannot have the database. Sets no reason. */
@@ -362,7 +362,7 @@ struct database_kind {
      * stopped and has to be killed. NULL: it never does. */
     bool (*hangs)(const struct ocf *ocf);
 
-    /* After the server has failed: finds its message (support/last_error.h). `output` is the file
+    /* After the server has failed: finds its message (server/last_error.h). `output` is the file
      * with what it printed last. Works with invalid parameters. May be NULL. */
     bool (*last_error)(const struct ocf *ocf, const char *output, char *text);
 
@@ -390,7 +390,7 @@ struct database_kind {
     int stop_signal; /* shuts such a server down cleanly, without waiting for clients */
 
     /* Fills in the distribution's systemd unit for the same server, if it may have one
-     * (support/unit.h). May be NULL. */
+     * (server/unit.h). May be NULL. */
     void (*name_unit)(const struct ocf *ocf, struct unit *unit);
 
     /* Set if a shutdown of a primary may tell waiting clients that their writes are

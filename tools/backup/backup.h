@@ -1,7 +1,7 @@
 /* backup: what the actions of `hotwarm backup` share.
  *
  * WHAT
- *   The nodes do the work (agents/database/pgsql/backup.h). The result: schemas/api/backup.rng.
+ *   The nodes do the work (agents/database/pgsql/copy/backup.h). The result: schemas/api/backup.rng.
  *   Functions that return int return an exit code, and have printed the error.
  */
 #ifndef HOTWARM_TOOLS_BACKUP_H

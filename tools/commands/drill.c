@@ -1,4 +1,4 @@
-/* hotwarm drill: causes a fault while a client writes (agents/database/support/drill_step.h).
+/* hotwarm drill: causes a fault while a client writes (agents/database/order/drill_step.h).
  * It stores no order: after a failed drill, that would block the commands that repair a database. */
 #include <errno.h>
 #include <fnmatch.h>
@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "agents/database/support/drill_step.h"
+#include "agents/database/order/drill_step.h"
 #include "tools/commands/confirm.h"
 #include "tools/commands/move.h"
 #include "tools/commands/move_check.h"

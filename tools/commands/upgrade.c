@@ -1,4 +1,4 @@
-/* hotwarm upgrade: a major upgrade of PostgreSQL. agents/database/pgsql/upgrade.h has the steps. */
+/* hotwarm upgrade: a major upgrade of PostgreSQL. agents/database/pgsql/commands/upgrade.h has the steps. */
 #include <inttypes.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -814,7 +814,7 @@ static int go_back(struct upgrade *upgrade)
     return code;
 }
 
-/* Afterwards, a node overrides only the value that its server was started with (pgsql/versions.h). */
+/* Afterwards, a node overrides only the value that its server was started with (pgsql/server/versions.h). */
 static int check_pending(const struct upgrade *upgrade, const char *name,
                          const char *key)
 {

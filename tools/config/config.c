@@ -5,7 +5,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "agents/database/support/config_secret.h"
+#include "agents/database/order/config_secret.h"
 #include "lib/textfile.h"
 #include "tools/config/config_change.h"
 #include "tools/facts/lines.h"

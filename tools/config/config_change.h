@@ -1,7 +1,7 @@
 /* config_change: changes a configuration file on all nodes of a database, and puts it into force.
  *
  * WHAT
- *   With the steps of agents/database/support/config_step.h:
+ *   With the steps of agents/database/order/config_step.h:
  *
  *      all nodes check, and keep their files --> each standby applies, and restarts --> the primary
  *

@@ -1,4 +1,4 @@
-/* backups: the age of a database's last backup and tested restore (agents/database/pgsql/backup.h). */
+/* backups: the age of a database's last backup and tested restore (agents/database/pgsql/copy/backup.h). */
 #ifndef HOTWARM_FACTS_BACKUPS_H
 #define HOTWARM_FACTS_BACKUPS_H
 

@@ -6,7 +6,7 @@
 
 #include "agents/database/rules/health.h"
 #include "agents/database/rules/node_list.h"
-#include "agents/database/support/last_error.h"
+#include "agents/database/server/last_error.h"
 #include "lib/result.h"
 #include "lib/tally.h"
 #include "tools/facts/ask.h"

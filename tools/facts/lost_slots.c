@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "agents/database/flow/keys.h"
-#include "agents/database/pgsql/slot_list.h"
+#include "agents/database/pgsql/replication/slot_list.h"
 #include "lib/ctl.h"
 #include "tools/facts/defects.h"
 #include "tools/facts/hearsay.h"

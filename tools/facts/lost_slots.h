@@ -1,4 +1,4 @@
-/* lost_slots: the replication slots that a database has lost (agents/database/pgsql/slot_list.h).
+/* lost_slots: the replication slots that a database has lost (agents/database/pgsql/replication/slot_list.h).
  *
  * WHAT
  *   They are read from the replica group, so they are also known while no server runs. Until all

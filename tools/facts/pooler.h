@@ -1,4 +1,4 @@
-/* pooler: the PgBouncer that `hotwarm setup --pooler` has given a database (agents/database/pgsql/pgbouncer.h).
+/* pooler: the PgBouncer that `hotwarm setup --pooler` has given a database (agents/database/pgsql/server/pgbouncer.h).
  *
  * WHAT
  *   It is a clone of ocf:hotwarm:service, and is known by the directory in its cmdline_options.

@@ -2,8 +2,8 @@
 
 #include <string.h>
 
+#include "agents/database/copy/copy_attempts.h"
 #include "agents/database/rules/site.h"
-#include "agents/database/support/copy_attempts.h"
 
 #define FULL_DISK " A disk is full: free some space."
 #define KEEP_WAL                                                               \

@@ -17,7 +17,7 @@
 #include "agents/common/order_listener.h"
 #include "agents/common/paths.h"
 #include "agents/database/flow/record_store.h"
-#include "agents/database/support/order_step.h"
+#include "agents/database/order/order_step.h"
 #include "lib/usage.h"
 #include "lib/version.h"
 #include "tools/order/order_wire.h"

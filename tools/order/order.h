@@ -1,7 +1,7 @@
 /* order: how a command has work done on a database's nodes, without SSH.
  *
  * WHAT
- *   The command decides, and the nodes perform named steps (agents/database/support/order_step.h). A step
+ *   The command decides, and the nodes perform named steps (agents/database/order/order_step.h). A step
  *   needs only the node's replica: the database may be stopped, unmanaged or empty.
  *
  *      order_open --> ORDER_STEP … --> order_begin --> ORDER_STEP, order_note … --> order_finish

@@ -18,9 +18,9 @@
 #include "agents/database/pulse/reaction.h"
 #include "agents/database/report/inspection.h"
 #include "agents/database/report/pulse.h"
+#include "agents/database/runtime/run_dir.h"
+#include "agents/database/runtime/setback.h"
 #include "agents/database/site/link_secret.h"
-#include "agents/database/support/run_dir.h"
-#include "agents/database/support/setback.h"
 
 enum { CHECKUP_MS = 3000, ENOUGH_MB = 10 * 1024, SPACE_PERCENT = 5 };
 

@@ -24,14 +24,14 @@
 #include "agents/database/node/pooler.h"
 #include "agents/database/node/role.h"
 #include "agents/database/node/turn.h"
+#include "agents/database/order/order_step.h"
 #include "agents/database/pulse/beat.h"
 #include "agents/database/report/outdated.h"
 #include "agents/database/report/pulse.h"
 #include "agents/database/routing/http_check.h"
 #include "agents/database/routing/role_command.h"
-#include "agents/database/support/order_step.h"
-#include "agents/database/support/process.h"
-#include "agents/database/support/unit.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/server/unit.h"
 #include "agents/vip/keeper.h"
 
 void database_stalls(const struct ocf *ocf, struct stall *stall)

@@ -15,7 +15,7 @@
 #include "agents/database/node/pooler.h"
 #include "agents/database/node/role.h"
 #include "agents/database/rules/node_list.h"
-#include "agents/database/support/incident.h"
+#include "agents/database/runtime/incident.h"
 
 enum {
     PAUSE_MS = 50,

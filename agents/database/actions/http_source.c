@@ -12,8 +12,8 @@
 #include "agents/common/paths.h"
 #include "agents/database/node/action.h"
 #include "agents/database/routing/http_check.h"
-#include "agents/database/support/process.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/runtime/run_dir.h"
 #include "lib/endpoint.h"
 #include "lib/newer_calls.h"
 

@@ -28,10 +28,10 @@
 #include "agents/database/report/details.h"
 #include "agents/database/rules/node_list.h"
 #include "agents/database/rules/precondition.h"
+#include "agents/database/runtime/incident.h"
+#include "agents/database/runtime/setback.h"
+#include "agents/database/server/startup.h"
 #include "agents/database/site/link.h"
-#include "agents/database/support/incident.h"
-#include "agents/database/support/setback.h"
-#include "agents/database/support/startup.h"
 
 enum {
     /* How long a start waits for a server that is loading, without and with a primary

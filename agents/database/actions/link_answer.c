@@ -5,8 +5,8 @@
 
 #include "agents/database/node/contact.h"
 #include "agents/database/report/settings.h"
+#include "agents/database/runtime/run_dir.h"
 #include "agents/database/site/link.h"
-#include "agents/database/support/run_dir.h"
 #include "lib/buf.h"
 
 #define TICKET "site.ticket"

@@ -13,9 +13,9 @@
 #include "agents/common/followers.h"
 #include "agents/common/paths.h"
 #include "agents/database/node/action.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/runtime/run_dir.h"
 #include "agents/database/site/link.h"
-#include "agents/database/support/process.h"
-#include "agents/database/support/run_dir.h"
 #include "lib/buf.h"
 #include "lib/newer_calls.h"
 

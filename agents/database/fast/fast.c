@@ -7,8 +7,8 @@
 
 #include "agents/database/fast/guard.h"
 #include "agents/database/param.h"
-#include "agents/database/support/process.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/runtime/run_dir.h"
 
 enum { PAUSE_MS = 10, ASSESSMENT_MS = 1000 };
 

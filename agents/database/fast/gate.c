@@ -11,7 +11,7 @@
 
 #include "agents/common/followers.h"
 #include "agents/database/fast/guard.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/run_dir.h"
 
 #define NOTE "gate"
 #define SET "closed"

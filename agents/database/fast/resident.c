@@ -24,9 +24,9 @@
 #include "agents/database/flow/record_store.h"
 #include "agents/database/node/action.h"
 #include "agents/database/report/pulse.h"
-#include "agents/database/support/incident.h"
-#include "agents/database/support/process.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/incident.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/runtime/run_dir.h"
 #include "lib/buf.h"
 #include "lib/ctl.h"
 

@@ -20,8 +20,8 @@
 #include "agents/database/node/turn.h"
 #include "agents/database/report/pulse.h"
 #include "agents/database/rules/state.h"
-#include "agents/database/support/incident.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/incident.h"
+#include "agents/database/runtime/run_dir.h"
 #include "lib/lease_limits.h"
 
 enum {

@@ -69,9 +69,9 @@
 #define ORDER_CHANNEL "hotwarm:orders:%s"
 /* hotwarm-order: that node performs a step of the holder; it expires within seconds. */
 #define ORDER_BUSY_KEY "hotwarm:order-busy:%s:%s"
-/* mysql/lockout: the addresses from which that node replicates. */
+/* mysql/replication/lockout: the addresses from which that node replicates. */
 #define ADDRESSES_KEY "hotwarm:addresses:%s:%s"
-/* pgsql/slot_list. A slot is in the second until its loss is acknowledged. */
+/* pgsql/replication/slot_list. A slot is in the second until its loss is acknowledged. */
 #define SLOTS_KEY "hotwarm:slots:%s"
 #define PGSQL_SLOT_LIST_LOST_KEY "hotwarm:lost-slots:%s"
 

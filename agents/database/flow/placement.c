@@ -6,7 +6,7 @@
 
 #include "agents/common/cib.h"
 #include "agents/database/rules/node_list.h"
-#include "agents/database/support/budget.h"
+#include "agents/database/runtime/budget.h"
 
 enum { ASK_MS = 10000 };
 

@@ -4,12 +4,12 @@
  *   handback_node.h calls these in the table's order. Each may be repeated after an interruption.
  *   They take the context of driver.h, and return as its functions do.
  */
-#ifndef HOTWARM_AGENTS_DATABASE_HANDBACK_DRIVER_H
-#define HOTWARM_AGENTS_DATABASE_HANDBACK_DRIVER_H
+#ifndef HOTWARM_AGENTS_DATABASE_HANDBACK_HANDBACK_DRIVER_H
+#define HOTWARM_AGENTS_DATABASE_HANDBACK_HANDBACK_DRIVER_H
 
 #include "agents/database/driver.h"
-#include "agents/database/support/smallfile.h"
-#include "agents/database/support/unit.h"
+#include "agents/database/runtime/smallfile.h"
+#include "agents/database/server/unit.h"
 
 enum { HANDBACK_TEXT_BYTES = 256, HANDBACK_PASSWORD_BYTES = 33 };
 

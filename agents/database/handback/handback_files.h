@@ -7,10 +7,10 @@
  *   The work is done as the server's user. Root only changes a file that the administrator has
  *   named, on a path that no other user can change.
  */
-#ifndef HOTWARM_AGENTS_DATABASE_HANDBACK_FILES_H
-#define HOTWARM_AGENTS_DATABASE_HANDBACK_FILES_H
+#ifndef HOTWARM_AGENTS_DATABASE_HANDBACK_HANDBACK_FILES_H
+#define HOTWARM_AGENTS_DATABASE_HANDBACK_HANDBACK_FILES_H
 
-#include "agents/database/support/smallfile.h"
+#include "agents/database/runtime/smallfile.h"
 #include "lib/ocf.h"
 
 struct handback_file {

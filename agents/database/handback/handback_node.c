@@ -16,8 +16,8 @@
 #include "agents/database/handback/handback_order.h"
 #include "agents/database/handback/handback_service.h"
 #include "agents/database/node/halt.h"
-#include "agents/database/support/cluster_secret.h"
-#include "agents/database/support/process.h"
+#include "agents/database/runtime/cluster_secret.h"
+#include "agents/database/runtime/process.h"
 
 enum {
     GROUP_MS = 5000,

@@ -8,7 +8,7 @@
 #define HOTWARM_AGENTS_DATABASE_MYSQL_SESSION_H
 
 #include "agents/database/driver.h"
-#include "agents/database/mysql/dialect.h"
+#include "agents/database/mysql/server/dialect.h"
 
 struct mysql_session {
     const struct database *database;

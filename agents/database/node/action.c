@@ -11,14 +11,14 @@
 #include "agents/common/instance.h"
 #include "agents/common/paths.h"
 #include "agents/common/runfile.h"
+#include "agents/database/copy/copy_cause.h"
 #include "agents/database/flow/placement.h"
 #include "agents/database/node/ports.h"
 #include "agents/database/report/pulse.h"
 #include "agents/database/routing/http_check.h"
 #include "agents/database/rules/precondition.h"
-#include "agents/database/support/copy_cause.h"
-#include "agents/database/support/incident.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/incident.h"
+#include "agents/database/runtime/run_dir.h"
 #include "lib/event.h"
 
 static const struct node *find_node(const struct nodes *nodes, const char *name)

@@ -14,8 +14,8 @@
 
 #include "agents/database/flow/record_store.h"
 #include "agents/database/node/leaving.h"
-#include "agents/database/support/budget.h"
-#include "agents/database/support/route.h"
+#include "agents/database/runtime/budget.h"
+#include "agents/database/runtime/route.h"
 #include "lib/buf.h"
 
 enum { ACTION_ONLINE_BYTES = 512 };

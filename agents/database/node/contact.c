@@ -10,9 +10,9 @@
 #include "agents/database/node/turn.h"
 #include "agents/database/rules/node_list.h"
 #include "agents/database/rules/precondition.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/runtime/run_dir.h"
 #include "agents/database/site/link.h"
-#include "agents/database/support/process.h"
-#include "agents/database/support/run_dir.h"
 #include "lib/event.h"
 
 enum {

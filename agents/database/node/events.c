@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agents/database/support/incident.h"
+#include "agents/database/runtime/incident.h"
 #include "lib/event.h"
 
 #define NO_CAUSE "-"

@@ -50,7 +50,7 @@ void events_note_primary(struct action *action, enum failover_result result);
  * that had ended, FAILOVER_BUSY for one that hung. */
 void events_note_demotion(struct action *action, enum failover_result result);
 
-/* Stores the incidents that wait (support/incident.h), unless the group has failed in this action. */
+/* Stores the incidents that wait (runtime/incident.h), unless the group has failed in this action. */
 void events_store_incidents(struct action *action);
 
 #endif

@@ -7,8 +7,8 @@
 #include <unistd.h>
 
 #include "agents/database/report/pulse.h"
-#include "agents/database/support/run_dir.h"
-#include "agents/database/support/unmanaged.h"
+#include "agents/database/runtime/run_dir.h"
+#include "agents/database/server/unmanaged.h"
 
 enum { LAST_QUESTION_MS = 2000 };
 

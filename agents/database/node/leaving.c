@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "agents/common/cib.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/run_dir.h"
 
 #define NOTE_FILE "leaving"
 

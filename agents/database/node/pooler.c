@@ -15,7 +15,7 @@
 #include "agents/common/cib.h"
 #include "agents/common/followers.h"
 #include "agents/common/launch.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/run_dir.h"
 
 enum {
     RESUME_MS = 10000,

@@ -6,7 +6,7 @@
 
 #include "agents/database/node/action.h"
 #include "agents/database/report/details.h"
-#include "agents/database/support/incident.h"
+#include "agents/database/runtime/incident.h"
 
 struct survey {
     struct action *action;

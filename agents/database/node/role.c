@@ -14,10 +14,10 @@
 #include "agents/database/routing/http_check.h"
 #include "agents/database/routing/role_command.h"
 #include "agents/database/rules/node_list.h"
-#include "agents/database/support/incident.h"
-#include "agents/database/support/process.h"
-#include "agents/database/support/run_dir.h"
-#include "agents/database/support/setback.h"
+#include "agents/database/runtime/incident.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/runtime/run_dir.h"
+#include "agents/database/runtime/setback.h"
 #include "lib/event.h"
 
 enum { WITHDRAW_MS = 2000 };

@@ -5,9 +5,9 @@
 #include <unistd.h>
 
 #include "agents/database/report/pulse.h"
-#include "agents/database/support/budget.h"
-#include "agents/database/support/process.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/budget.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/runtime/run_dir.h"
 
 enum { PAUSE_MS = 2 };
 

@@ -1,77 +1,77 @@
 # ocf:hotwarm:pgsql
 
 agent_names += pgsql
-dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql
-dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-copy
-dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-rewind
-dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-swap
-dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-upgrade
-dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-archive
-dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-backup
-dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-restore
-dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-trial
-dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-config
-dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-postgresql-handback
-dist_agent_SCRIPTS += agents/database/pgsql/hotwarm-pgbouncer
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-copy
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-rewind
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-swap
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-upgrade
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-archive
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-backup
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-restore
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-trial
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-config
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-handback
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-pgbouncer
 
 driver_sources += \
-	agents/database/pgsql/account.c agents/database/pgsql/account.h \
 	agents/database/pgsql/agent.c \
-	agents/database/pgsql/backlog.c agents/database/pgsql/backlog.h \
-	agents/database/pgsql/backup.c agents/database/pgsql/backup.h \
-	agents/database/pgsql/check.c agents/database/pgsql/check.h \
-	agents/database/pgsql/check_config.c agents/database/pgsql/check_config.h \
-	agents/database/pgsql/check_databases.c agents/database/pgsql/check_databases.h \
-	agents/database/pgsql/check_node.c agents/database/pgsql/check_node.h \
-	agents/database/pgsql/check_pooler.c agents/database/pgsql/check_pooler.h \
-	agents/database/pgsql/check_server.c agents/database/pgsql/check_server.h \
-	agents/database/pgsql/clients.c agents/database/pgsql/clients.h \
-	agents/database/pgsql/config.c agents/database/pgsql/config.h \
-	agents/database/pgsql/conn.c agents/database/pgsql/conn.h \
-	agents/database/pgsql/copy.c agents/database/pgsql/copy.h \
-	agents/database/pgsql/demote.c agents/database/pgsql/demote.h \
-	agents/database/pgsql/describe.c agents/database/pgsql/describe.h \
-	agents/database/pgsql/drill.c \
+	agents/database/pgsql/commands/drill.c \
+	agents/database/pgsql/commands/effects.c agents/database/pgsql/commands/effects.h \
+	agents/database/pgsql/commands/handback.c agents/database/pgsql/commands/handback.h \
+	agents/database/pgsql/commands/reconfigure.c agents/database/pgsql/commands/reconfigure.h \
+	agents/database/pgsql/commands/upgrade.c agents/database/pgsql/commands/upgrade.h \
+	agents/database/pgsql/copy/backup.c agents/database/pgsql/copy/backup.h \
+	agents/database/pgsql/copy/copy.c agents/database/pgsql/copy/copy.h \
+	agents/database/pgsql/copy/rewind.c agents/database/pgsql/copy/rewind.h \
 	agents/database/pgsql/driver.c agents/database/pgsql/driver.h \
-	agents/database/pgsql/effects.c agents/database/pgsql/effects.h \
-	agents/database/pgsql/follow.c agents/database/pgsql/follow.h \
-	agents/database/pgsql/full_disk.c agents/database/pgsql/full_disk.h \
-	agents/database/pgsql/inspect.c agents/database/pgsql/inspect.h \
-	agents/database/pgsql/installation.c agents/database/pgsql/installation.h \
-	agents/database/pgsql/handback.c agents/database/pgsql/handback.h \
-	agents/database/pgsql/inventory.c agents/database/pgsql/inventory.h \
-	agents/database/pgsql/hba.c agents/database/pgsql/hba.h \
-	agents/database/pgsql/libpq.c agents/database/pgsql/libpq.h \
-	agents/database/pgsql/login.c agents/database/pgsql/login.h \
-	agents/database/pgsql/mode.c agents/database/pgsql/mode.h \
-	agents/database/pgsql/param.c agents/database/pgsql/param.h \
-	agents/database/pgsql/paths.c agents/database/pgsql/paths.h \
-	agents/database/pgsql/pgbouncer.c agents/database/pgsql/pgbouncer.h \
-	agents/database/pgsql/pgbouncer_logins.c agents/database/pgsql/pgbouncer_logins.h \
-	agents/database/pgsql/pgbouncer_rules.c agents/database/pgsql/pgbouncer_rules.h \
-	agents/database/pgsql/position.c agents/database/pgsql/position.h \
-	agents/database/pgsql/promote.c agents/database/pgsql/promote.h \
-	agents/database/pgsql/pulse.c agents/database/pgsql/pulse.h \
-	agents/database/pgsql/rebuild.c agents/database/pgsql/rebuild.h \
-	agents/database/pgsql/receiver.c agents/database/pgsql/receiver.h \
-	agents/database/pgsql/rewind.c agents/database/pgsql/rewind.h \
-	agents/database/pgsql/script.c agents/database/pgsql/script.h \
-	agents/database/pgsql/restoring.c agents/database/pgsql/restoring.h \
-	agents/database/pgsql/retention.c agents/database/pgsql/retention.h \
-	agents/database/pgsql/reconfigure.c agents/database/pgsql/reconfigure.h \
+	agents/database/pgsql/replication/receiver.c agents/database/pgsql/replication/receiver.h \
+	agents/database/pgsql/replication/restoring.c agents/database/pgsql/replication/restoring.h \
+	agents/database/pgsql/replication/retention.c agents/database/pgsql/replication/retention.h \
+	agents/database/pgsql/replication/slot_copies.c agents/database/pgsql/replication/slot_copies.h \
+	agents/database/pgsql/replication/slot_frozen.c agents/database/pgsql/replication/slot_frozen.h \
+	agents/database/pgsql/replication/slot_list.c agents/database/pgsql/replication/slot_list.h \
+	agents/database/pgsql/replication/slots.c agents/database/pgsql/replication/slots.h \
+	agents/database/pgsql/replication/status.c agents/database/pgsql/replication/status.h \
+	agents/database/pgsql/replication/sync.c agents/database/pgsql/replication/sync.h \
+	agents/database/pgsql/replication/unready.c agents/database/pgsql/replication/unready.h \
+	agents/database/pgsql/replication/wal.c agents/database/pgsql/replication/wal.h \
+	agents/database/pgsql/report/check.c agents/database/pgsql/report/check.h \
+	agents/database/pgsql/report/check_config.c agents/database/pgsql/report/check_config.h \
+	agents/database/pgsql/report/check_databases.c agents/database/pgsql/report/check_databases.h \
+	agents/database/pgsql/report/check_node.c agents/database/pgsql/report/check_node.h \
+	agents/database/pgsql/report/check_pooler.c agents/database/pgsql/report/check_pooler.h \
+	agents/database/pgsql/report/check_server.c agents/database/pgsql/report/check_server.h \
+	agents/database/pgsql/report/describe.c agents/database/pgsql/report/describe.h \
+	agents/database/pgsql/report/inspect.c agents/database/pgsql/report/inspect.h \
+	agents/database/pgsql/report/inventory.c agents/database/pgsql/report/inventory.h \
+	agents/database/pgsql/role/backlog.c agents/database/pgsql/role/backlog.h \
+	agents/database/pgsql/role/demote.c agents/database/pgsql/role/demote.h \
+	agents/database/pgsql/role/follow.c agents/database/pgsql/role/follow.h \
+	agents/database/pgsql/role/promote.c agents/database/pgsql/role/promote.h \
+	agents/database/pgsql/role/rebuild.c agents/database/pgsql/role/rebuild.h \
+	agents/database/pgsql/role/shutdown.c agents/database/pgsql/role/shutdown.h \
+	agents/database/pgsql/role/upkeep.c agents/database/pgsql/role/upkeep.h \
+	agents/database/pgsql/server/account.c agents/database/pgsql/server/account.h \
+	agents/database/pgsql/server/clients.c agents/database/pgsql/server/clients.h \
+	agents/database/pgsql/server/config.c agents/database/pgsql/server/config.h \
+	agents/database/pgsql/server/conn.c agents/database/pgsql/server/conn.h \
+	agents/database/pgsql/server/full_disk.c agents/database/pgsql/server/full_disk.h \
+	agents/database/pgsql/server/hba.c agents/database/pgsql/server/hba.h \
+	agents/database/pgsql/server/installation.c agents/database/pgsql/server/installation.h \
+	agents/database/pgsql/server/libpq.c agents/database/pgsql/server/libpq.h \
+	agents/database/pgsql/server/login.c agents/database/pgsql/server/login.h \
+	agents/database/pgsql/server/mode.c agents/database/pgsql/server/mode.h \
+	agents/database/pgsql/server/param.c agents/database/pgsql/server/param.h \
+	agents/database/pgsql/server/paths.c agents/database/pgsql/server/paths.h \
+	agents/database/pgsql/server/pgbouncer.c agents/database/pgsql/server/pgbouncer.h \
+	agents/database/pgsql/server/pgbouncer_logins.c agents/database/pgsql/server/pgbouncer_logins.h \
+	agents/database/pgsql/server/pgbouncer_rules.c agents/database/pgsql/server/pgbouncer_rules.h \
+	agents/database/pgsql/server/position.c agents/database/pgsql/server/position.h \
+	agents/database/pgsql/server/pulse.c agents/database/pgsql/server/pulse.h \
+	agents/database/pgsql/server/script.c agents/database/pgsql/server/script.h \
+	agents/database/pgsql/server/site.c agents/database/pgsql/server/site.h \
+	agents/database/pgsql/server/standby_settings.c agents/database/pgsql/server/standby_settings.h \
+	agents/database/pgsql/server/versions.c agents/database/pgsql/server/versions.h \
 	agents/database/pgsql/session.c agents/database/pgsql/session.h \
-	agents/database/pgsql/shutdown.c agents/database/pgsql/shutdown.h \
-	agents/database/pgsql/slot_copies.c agents/database/pgsql/slot_copies.h \
-	agents/database/pgsql/slot_frozen.c agents/database/pgsql/slot_frozen.h \
-	agents/database/pgsql/slot_list.c agents/database/pgsql/slot_list.h \
-	agents/database/pgsql/site.c agents/database/pgsql/site.h \
-	agents/database/pgsql/slots.c agents/database/pgsql/slots.h \
-	agents/database/pgsql/standby_settings.c agents/database/pgsql/standby_settings.h \
-	agents/database/pgsql/start.c agents/database/pgsql/start.h \
-	agents/database/pgsql/status.c agents/database/pgsql/status.h \
-	agents/database/pgsql/sync.c agents/database/pgsql/sync.h \
-	agents/database/pgsql/unready.c agents/database/pgsql/unready.h \
-	agents/database/pgsql/upgrade.c agents/database/pgsql/upgrade.h \
-	agents/database/pgsql/upkeep.c agents/database/pgsql/upkeep.h \
-	agents/database/pgsql/versions.c agents/database/pgsql/versions.h \
-	agents/database/pgsql/wal.c agents/database/pgsql/wal.h
+	agents/database/pgsql/start.c agents/database/pgsql/start.h

@@ -15,15 +15,15 @@
 #include <unistd.h>
 
 #include "agents/common/as_user.h"
-#include "agents/database/pgsql/account.h"
-#include "agents/database/pgsql/config.h"
-#include "agents/database/pgsql/login.h"
-#include "agents/database/pgsql/param.h"
-#include "agents/database/pgsql/site.h"
+#include "agents/database/pgsql/replication/unready.h"
+#include "agents/database/pgsql/server/account.h"
+#include "agents/database/pgsql/server/config.h"
+#include "agents/database/pgsql/server/login.h"
+#include "agents/database/pgsql/server/param.h"
+#include "agents/database/pgsql/server/site.h"
 #include "agents/database/pgsql/start.h"
-#include "agents/database/pgsql/unready.h"
 #include "agents/database/report/pulse.h"
-#include "agents/database/support/startup.h"
+#include "agents/database/server/startup.h"
 #include "lib/mem.h"
 
 enum {

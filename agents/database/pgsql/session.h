@@ -13,10 +13,10 @@
 #ifndef HOTWARM_AGENTS_DATABASE_PGSQL_SESSION_H
 #define HOTWARM_AGENTS_DATABASE_PGSQL_SESSION_H
 
-#include "agents/database/pgsql/conn.h"
-#include "agents/database/pgsql/libpq.h"
-#include "agents/database/pgsql/paths.h"
-#include "agents/database/support/budget.h"
+#include "agents/database/pgsql/server/conn.h"
+#include "agents/database/pgsql/server/libpq.h"
+#include "agents/database/pgsql/server/paths.h"
+#include "agents/database/runtime/budget.h"
 #include "lib/buf.h"
 
 /* The application_name of a copy or a rewind. */

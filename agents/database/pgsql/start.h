@@ -15,7 +15,7 @@
 #include <limits.h>
 
 #include "agents/database/driver.h"
-#include "agents/database/pgsql/paths.h"
+#include "agents/database/pgsql/server/paths.h"
 
 /* A value of synchronous_standby_names that makes every commit wait. */
 #define PGSQL_START_NO_NAME "\"nobody yet\""

@@ -15,8 +15,8 @@
 #include "agents/database/pulse/reaction.h"
 #include "agents/database/pulse/server_probe.h"
 #include "agents/database/report/pulse.h"
-#include "agents/database/support/process.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/runtime/run_dir.h"
 
 enum { TICK_MS = 100, BEAT_MS = 300, TEND_MS = 1000, PATIENT_LOOKS = 4 };
 

@@ -12,7 +12,7 @@
 #include "agents/common/as_user.h"
 #include "agents/common/callback.h"
 #include "agents/common/runfile.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/run_dir.h"
 #include "lib/buf.h"
 
 enum { BLOCK_BYTES = 4096, SEARCH_MS = 10000, PAUSE_MS = 300 };

@@ -13,7 +13,7 @@
 #include "agents/database/node/turn.h"
 #include "agents/database/pulse/remedy.h"
 #include "agents/database/report/pulse.h"
-#include "agents/database/support/incident.h"
+#include "agents/database/runtime/incident.h"
 #include "lib/event.h"
 
 enum {

@@ -6,17 +6,17 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "agents/database/redis/clients.h"
-#include "agents/database/redis/copy.h"
-#include "agents/database/redis/describe.h"
-#include "agents/database/redis/inspect.h"
-#include "agents/database/redis/observe.h"
-#include "agents/database/redis/old_data.h"
-#include "agents/database/redis/param.h"
-#include "agents/database/redis/replication.h"
-#include "agents/database/redis/resync.h"
-#include "agents/database/redis/status.h"
-#include "agents/database/redis/sync.h"
+#include "agents/database/redis/copy/copy.h"
+#include "agents/database/redis/copy/old_data.h"
+#include "agents/database/redis/replication/observe.h"
+#include "agents/database/redis/replication/replication.h"
+#include "agents/database/redis/replication/resync.h"
+#include "agents/database/redis/replication/status.h"
+#include "agents/database/redis/replication/sync.h"
+#include "agents/database/redis/report/describe.h"
+#include "agents/database/redis/report/inspect.h"
+#include "agents/database/redis/server/clients.h"
+#include "agents/database/redis/server/param.h"
 
 enum { PAUSE_MS = 10, BACKLOG_TIMEOUT_MS = 20, PRIMARY_TIMEOUT_MS = 5000 };
 enum { RENEW_TIMEOUT_MS = 1000 };

@@ -3,40 +3,40 @@
 agent_names += redis
 
 driver_sources += \
-	agents/database/redis/accepted.c agents/database/redis/accepted.h \
-	agents/database/redis/account.c agents/database/redis/account.h \
 	agents/database/redis/agent.c \
-	agents/database/redis/compare.c agents/database/redis/compare.h \
-	agents/database/redis/config.c agents/database/redis/config.h \
-	agents/database/redis/conn.c agents/database/redis/conn.h \
-	agents/database/redis/clients.c agents/database/redis/clients.h \
-	agents/database/redis/copy.c agents/database/redis/copy.h \
-	agents/database/redis/describe.c agents/database/redis/describe.h \
-	agents/database/redis/drill.c \
+	agents/database/redis/commands/drill.c \
+	agents/database/redis/commands/handback.c agents/database/redis/commands/handback.h \
+	agents/database/redis/commands/reconfigure.c agents/database/redis/commands/reconfigure.h \
+	agents/database/redis/copy/copy.c agents/database/redis/copy/copy.h \
+	agents/database/redis/copy/old_data.c agents/database/redis/copy/old_data.h \
 	agents/database/redis/driver.c agents/database/redis/driver.h \
-	agents/database/redis/endpoint.c agents/database/redis/endpoint.h \
-	agents/database/redis/handback.c agents/database/redis/handback.h \
-	agents/database/redis/inventory.c agents/database/redis/inventory.h \
-	agents/database/redis/history.c agents/database/redis/history.h \
-	agents/database/redis/history_store.c agents/database/redis/history_store.h \
-	agents/database/redis/info.c agents/database/redis/info.h \
-	agents/database/redis/inspect.c agents/database/redis/inspect.h \
-	agents/database/redis/observe.c agents/database/redis/observe.h \
-	agents/database/redis/old_data.c agents/database/redis/old_data.h \
-	agents/database/redis/param.c agents/database/redis/param.h \
-	agents/database/redis/paths.c agents/database/redis/paths.h \
-	agents/database/redis/persistence.c agents/database/redis/persistence.h \
-	agents/database/redis/position.c agents/database/redis/position.h \
-	agents/database/redis/pulse.c agents/database/redis/pulse.h \
-	agents/database/redis/refusal.c agents/database/redis/refusal.h \
-	agents/database/redis/rename.c agents/database/redis/rename.h \
-	agents/database/redis/replication.c agents/database/redis/replication.h \
-	agents/database/redis/restart.c agents/database/redis/restart.h \
-	agents/database/redis/resync.c agents/database/redis/resync.h \
-	agents/database/redis/reconfigure.c agents/database/redis/reconfigure.h \
+	agents/database/redis/replication/history.c agents/database/redis/replication/history.h \
+	agents/database/redis/replication/history_store.c agents/database/redis/replication/history_store.h \
+	agents/database/redis/replication/observe.c agents/database/redis/replication/observe.h \
+	agents/database/redis/replication/replication.c agents/database/redis/replication/replication.h \
+	agents/database/redis/replication/restart.c agents/database/redis/replication/restart.h \
+	agents/database/redis/replication/resync.c agents/database/redis/replication/resync.h \
+	agents/database/redis/replication/status.c agents/database/redis/replication/status.h \
+	agents/database/redis/replication/sync.c agents/database/redis/replication/sync.h \
+	agents/database/redis/report/compare.c agents/database/redis/report/compare.h \
+	agents/database/redis/report/describe.c agents/database/redis/report/describe.h \
+	agents/database/redis/report/inspect.c agents/database/redis/report/inspect.h \
+	agents/database/redis/report/inventory.c agents/database/redis/report/inventory.h \
+	agents/database/redis/server/accepted.c agents/database/redis/server/accepted.h \
+	agents/database/redis/server/account.c agents/database/redis/server/account.h \
+	agents/database/redis/server/clients.c agents/database/redis/server/clients.h \
+	agents/database/redis/server/config.c agents/database/redis/server/config.h \
+	agents/database/redis/server/conn.c agents/database/redis/server/conn.h \
+	agents/database/redis/server/endpoint.c agents/database/redis/server/endpoint.h \
+	agents/database/redis/server/info.c agents/database/redis/server/info.h \
+	agents/database/redis/server/param.c agents/database/redis/server/param.h \
+	agents/database/redis/server/paths.c agents/database/redis/server/paths.h \
+	agents/database/redis/server/persistence.c agents/database/redis/server/persistence.h \
+	agents/database/redis/server/position.c agents/database/redis/server/position.h \
+	agents/database/redis/server/pulse.c agents/database/redis/server/pulse.h \
+	agents/database/redis/server/refusal.c agents/database/redis/server/refusal.h \
+	agents/database/redis/server/rename.c agents/database/redis/server/rename.h \
+	agents/database/redis/server/tls.c agents/database/redis/server/tls.h \
+	agents/database/redis/server/trial.c agents/database/redis/server/trial.h \
 	agents/database/redis/session.c agents/database/redis/session.h \
-	agents/database/redis/start.c agents/database/redis/start.h \
-	agents/database/redis/status.c agents/database/redis/status.h \
-	agents/database/redis/sync.c agents/database/redis/sync.h \
-	agents/database/redis/trial.c agents/database/redis/trial.h \
-	agents/database/redis/tls.c agents/database/redis/tls.h
+	agents/database/redis/start.c agents/database/redis/start.h

@@ -13,10 +13,10 @@
 #define HOTWARM_AGENTS_DATABASE_REDIS_SESSION_H
 
 #include "agents/database/driver.h"
-#include "agents/database/redis/account.h"
-#include "agents/database/redis/conn.h"
-#include "agents/database/redis/history.h"
-#include "agents/database/support/smallfile.h"
+#include "agents/database/redis/replication/history.h"
+#include "agents/database/redis/server/account.h"
+#include "agents/database/redis/server/conn.h"
+#include "agents/database/runtime/smallfile.h"
 
 /* The primary of an isolated server. Nothing listens there. */
 #define REDIS_NO_PRIMARY_HOST "127.0.0.1"

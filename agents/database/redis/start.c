@@ -13,15 +13,15 @@
 
 #include "agents/common/argv.h"
 #include "agents/common/as_user.h"
-#include "agents/database/redis/accepted.h"
-#include "agents/database/redis/endpoint.h"
-#include "agents/database/redis/param.h"
-#include "agents/database/redis/paths.h"
-#include "agents/database/redis/refusal.h"
+#include "agents/database/redis/server/accepted.h"
+#include "agents/database/redis/server/endpoint.h"
+#include "agents/database/redis/server/param.h"
+#include "agents/database/redis/server/paths.h"
+#include "agents/database/redis/server/refusal.h"
 #include "agents/database/redis/session.h"
-#include "agents/database/support/disk.h"
-#include "agents/database/support/startup.h"
-#include "agents/database/support/unit.h"
+#include "agents/database/runtime/disk.h"
+#include "agents/database/server/startup.h"
+#include "agents/database/server/unit.h"
 
 enum { STOP_MS = 3600000, BACKLOG_BYTES = 64 << 20, BACKLOG_SHARE = 16 };
 enum { OUTPUT_BYTES = 8192, PAUSE_MS = 10, SECOND_START_MS = 3000 };

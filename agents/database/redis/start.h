@@ -18,7 +18,7 @@
 #ifndef HOTWARM_AGENTS_DATABASE_REDIS_START_H
 #define HOTWARM_AGENTS_DATABASE_REDIS_START_H
 
-#include "agents/database/redis/conn.h"
+#include "agents/database/redis/server/conn.h"
 
 /* `begin` of struct database_kind. */
 int redis_start_server(void *context, bool replaced);

@@ -9,13 +9,13 @@
 #include <syslog.h>
 
 #include "agents/common/followers.h"
+#include "agents/database/copy/copy_attempts.h"
 #include "agents/database/report/outdated.h"
 #include "agents/database/rules/precondition.h"
-#include "agents/database/support/budget.h"
-#include "agents/database/support/copy_attempts.h"
-#include "agents/database/support/last_error.h"
-#include "agents/database/support/process.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/budget.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/runtime/run_dir.h"
+#include "agents/database/server/last_error.h"
 #include "lib/event.h"
 #include "lib/shorten.h"
 #include "lib/version.h"

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/run_dir.h"
 #include "lib/mem.h"
 
 void kept_describe(struct details *details, const char *command)

@@ -10,7 +10,7 @@
 
 #include "agents/common/callback.h"
 #include "agents/common/runfile.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/run_dir.h"
 #include "lib/newer_calls.h"
 
 enum {

@@ -7,8 +7,8 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "agents/database/support/process.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/runtime/run_dir.h"
 
 enum { RECENT_MS = 400, PAUSE_MS = 1 };
 

@@ -9,10 +9,10 @@
 #include <strings.h>
 
 #include "agents/common/program.h"
-#include "agents/database/support/cluster_secret.h"
-#include "agents/database/support/config_secret.h"
-#include "agents/database/support/run_dir.h"
-#include "agents/database/support/smallfile.h"
+#include "agents/database/order/config_secret.h"
+#include "agents/database/runtime/cluster_secret.h"
+#include "agents/database/runtime/run_dir.h"
+#include "agents/database/runtime/smallfile.h"
 #include "lib/mem.h"
 
 enum {

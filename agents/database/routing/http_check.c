@@ -4,8 +4,8 @@
 
 #include "agents/common/followers.h"
 #include "agents/database/report/pulse.h"
-#include "agents/database/support/process.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/runtime/run_dir.h"
 
 enum { LOOK_MS = 1000 };
 

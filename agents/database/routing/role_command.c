@@ -13,8 +13,8 @@
 #include "agents/common/launch.h"
 #include "agents/database/flow/record_store.h"
 #include "agents/database/rules/site.h"
-#include "agents/database/support/process.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/runtime/run_dir.h"
 #include "lib/buf.h"
 #include "lib/shorten.h"
 

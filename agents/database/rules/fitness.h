@@ -11,7 +11,7 @@
  *
  * INVARIANTS (tests/unit/agents/database/rules/test_health.c, tests/database/model)
  *   The primary never withholds its score, and any other node of `nofailover` always does. Of
- *   the others that run, one offers it, unless its promotions keep failing (support/setback.h).
+ *   the others that run, one offers it, unless its promotions keep failing (runtime/setback.h).
  *   The safety of a write depends on nothing here.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_RULES_FITNESS_H

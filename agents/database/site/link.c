@@ -10,9 +10,9 @@
 #include <xxhash.h>
 
 #include "agents/database/param.h"
+#include "agents/database/runtime/process.h"
+#include "agents/database/runtime/run_dir.h"
 #include "agents/database/site/link_secret.h"
-#include "agents/database/support/process.h"
-#include "agents/database/support/run_dir.h"
 
 bool link_is_set(const struct ocf *ocf)
 {

@@ -18,8 +18,8 @@
 #ifndef HOTWARM_AGENTS_DATABASE_SITE_LINK_H
 #define HOTWARM_AGENTS_DATABASE_SITE_LINK_H
 
+#include "agents/database/runtime/cluster_secret.h"
 #include "agents/database/site/link_protocol.h"
-#include "agents/database/support/cluster_secret.h"
 #include "lib/ocf.h"
 
 #define LINK_ASK_COPY "copy "

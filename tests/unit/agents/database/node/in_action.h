@@ -3,7 +3,7 @@
 #define HOTWARM_TESTS_UNIT_AGENTS_DATABASE_NODE_IN_ACTION_H
 
 #include "agents/agents.h"
-#include "agents/database/support/run_dir.h"
+#include "agents/database/runtime/run_dir.h"
 #include "tests/unit/place.h"
 
 static inline int in_action(int (*run)(struct ocf *ocf))

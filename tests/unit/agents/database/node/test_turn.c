@@ -4,7 +4,7 @@
 #include <sys/wait.h>
 
 #include "agents/database/report/pulse.h"
-#include "agents/database/support/process.h"
+#include "agents/database/runtime/process.h"
 #include "tests/unit/agents/database/node/in_action.h"
 
 static struct ocf *ocf;

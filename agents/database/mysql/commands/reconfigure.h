@@ -1,0 +1,9 @@
+/* reconfigure: this driver's part of `hotwarm config`. */
+#ifndef HOTWARM_AGENTS_DATABASE_MYSQL_COMMANDS_RECONFIGURE_H
+#define HOTWARM_AGENTS_DATABASE_MYSQL_COMMANDS_RECONFIGURE_H
+
+#include "agents/database/order/config_step.h"
+
+extern const struct order_step mysql_reconfigure_steps[];
+
+#endif

@@ -1,9 +1,0 @@
-/* describe: the driver's `describe` (driver.h): position, settings and activity, for people. */
-#ifndef HOTWARM_AGENTS_DATABASE_MYSQL_DESCRIBE_H
-#define HOTWARM_AGENTS_DATABASE_MYSQL_DESCRIBE_H
-
-#include "agents/database/report/details.h"
-
-void mysql_describe(void *context, struct details *details);
-
-#endif

@@ -1,0 +1,11 @@
+/* inventory: what a server has that the cluster does not run yet. */
+#ifndef HOTWARM_AGENTS_DATABASE_MYSQL_REPORT_INVENTORY_H
+#define HOTWARM_AGENTS_DATABASE_MYSQL_REPORT_INVENTORY_H
+
+#include "agents/database/driver.h"
+
+/* Implements database_kind.examine. */
+void mysql_inventory_take(const struct database *database,
+                          struct inventory *inventory);
+
+#endif

@@ -1,0 +1,660 @@
+#include "agents/database/order/config_step.h"
+
+#include <ctype.h>
+#include <fnmatch.h>
+#include <string.h>
+
+#include "agents/common/callback.h"
+#include "agents/common/paths.h"
+#include "agents/database/order/config_secret.h"
+#include "agents/database/runtime/durable.h"
+#include "agents/database/runtime/run_dir.h"
+
+#define TRIAL ".hotwarm-trial"
+#define OLD ".hotwarm-old"
+
+struct job {
+    const struct config_driver *driver;
+    void *context;
+    const char *id, *verb;
+    const char *const *words;
+    bool rules;
+    struct config_file file;
+    struct config_setting setting;
+    struct buf edited, added;
+    struct argv names; /* of the added lines */
+    bool
+        grouped; /* the last edit has left a line of that name under another heading */
+    struct buf refusals, remedies;
+    struct buf
+        kept; /* ID, the text, and NAME=VALUE for each word; each is ended by NUL */
+    char kept_name[NAME_MAX];
+};
+
+bool config_step_matches(const char *pattern, const char *text)
+{
+    return fnmatch(pattern, text, FNM_EXTMATCH | FNM_CASEFOLD) == 0;
+}
+
+void config_step_name_of(const char *line, char name[CONFIG_NAME_BYTES])
+{
+    snprintf(name, CONFIG_NAME_BYTES, "%.*s", (int)strcspn(line, " \t\r='#"),
+             line);
+    for (; *name != '\0'; name++)
+        *name = (char)tolower((unsigned char)*name);
+}
+
+const char *config_step_value_of(const char *word)
+{
+    return strchr(word, '=') != NULL ? strchr(word, '=') + 1 : NULL;
+}
+
+void config_step_refuse_agents(struct config_setting *setting,
+                               const char *parameters)
+{
+    char key[CONFIG_NAME_BYTES + 2];
+    const int len = snprintf(key, sizeof key, " %s=", setting->name);
+    const char *found = strstr(parameters, key);
+
+    buf_printf(&setting->refusal, "is set by the agent");
+    if (found == NULL)
+        buf_printf(&setting->refusal, " or by one of its parameters");
+    else
+        buf_printf(&setting->refusal,
+                   ": change the resource's parameter %.*s instead%s",
+                   (int)strcspn(found + len, " "), found + len,
+                   strcmp(setting->name, "port") == 0
+                       ? ", which stops all servers at once"
+                       : "");
+}
+
+void config_step_report(const char *check, const char *why)
+{
+    printf("%s %.*s\n", check, *why != '\0' ? (int)strcspn(why, "\n") : 2,
+           *why != '\0' ? why : "ok");
+}
+
+int config_step_fail(const char *lead, const char *message)
+{
+    struct buf line = {0};
+
+    config_secret_hide(message, &line);
+    for (char *at = buf_text(&line); (at = strstr(at, TRIAL)) != NULL;)
+        memmove(at, at + strlen(TRIAL), strlen(at + strlen(TRIAL)) + 1);
+    order_step_say("%s%s", lead, (const char *)line.data);
+    buf_free(&line);
+    return 1;
+}
+
+static struct config_setting *take(struct job *job, const char *word)
+{
+    struct config_setting *setting = &job->setting;
+
+    buf_free(&setting->running);
+    buf_free(&setting->place);
+    buf_free(&setting->refusal);
+    buf_free(&setting->remedy);
+    buf_free(&setting->warning);
+    buf_free(&setting->notes);
+    *setting = (struct config_setting){.value = config_step_value_of(word)};
+    job->driver->name_of(word, setting->name);
+    return setting;
+}
+
+static int look(struct job *job, const char *word)
+{
+    return job->driver->look(job->context, take(job, word));
+}
+
+static bool is_in_force(struct config_setting *setting)
+{
+    return setting->value != NULL && !setting->rereads &&
+           strcmp(setting->value, buf_text(&setting->running)) == 0;
+}
+
+/* --- editing --- */
+
+static void add_line(const struct job *job, struct buf *text)
+{
+    const char quote = job->driver->quote;
+
+    if (job->driver->cumulative != NULL && *job->setting.value != '\0' &&
+        config_step_matches(job->driver->cumulative, job->setting.name))
+        buf_printf(text, "%s%s%c%c\n", job->setting.name, job->driver->equals,
+                   quote, quote);
+    buf_printf(text, "%s%s%c", job->setting.name, job->driver->equals, quote);
+    for (const char *at = job->setting.value; *at != '\0'; at++)
+        buf_printf(text, *at == quote || *at == '\\' ? "\\%c" : "%c", *at);
+    buf_printf(text, "%c\n", quote);
+}
+
+/*
+ * A rival is an include, or the same setting under another heading that the
+ * server reads. The edit leaves it in place, and it would override an earlier
+ * line. Returns the number of lines up to the last rival.
+ */
+static size_t count_rivals(struct job *job, const struct argv *lines)
+{
+    const struct config_driver *driver = job->driver;
+    char name[CONFIG_NAME_BYTES];
+    bool other = false;
+    size_t count = 0;
+
+    job->grouped = false;
+    for (size_t i = 0; i < lines->count; i++) {
+        const char *line = lines->words[i] + strspn(lines->words[i], " \t");
+
+        driver->name_of(line, name);
+        if (*line == '[' && driver->groups != NULL)
+            other = strstr(line, driver->heading) != line &&
+                    config_step_matches(driver->groups, line);
+        const bool rival = other && strcasecmp(name, job->setting.name) == 0;
+
+        job->grouped |= rival;
+        if (rival || config_step_matches("*([ \t!])include*", line))
+            count = i + 1;
+    }
+    return count;
+}
+
+static bool is_among(const char *pattern, const char *name)
+{
+    return pattern != NULL && config_step_matches(pattern, name);
+}
+
+/* Whether a line for the present setting stays beside the new one. A value such as ITEM=OFF replaces
+ * ITEM=ON, which could otherwise come later in the file, and win. */
+static bool adds_another(const struct job *job, const char *line)
+{
+    const char *value = job->setting.value, *old = line + strcspn(line, "=");
+
+    if (value == NULL || !is_among(job->driver->additive, job->setting.name))
+        return false;
+    const size_t len = strcspn(value, "=");
+
+    old += strspn(old, "= \t'\"");
+    return strncmp(old, value, len) != 0 ||
+           strchr("= \t\r'\"#", old[len]) == NULL;
+}
+
+/* The new line takes the place of the first old one that no rival follows. */
+static void edit_setting(struct job *job, const struct argv *lines)
+{
+    bool wanted = job->setting.value != NULL,
+         ours = job->driver->heading == NULL;
+    const size_t free_from = count_rivals(job, lines);
+    char name[CONFIG_NAME_BYTES];
+
+    for (size_t i = 0; i < lines->count; i++) {
+        const char *line = lines->words[i] + strspn(lines->words[i], " \t");
+
+        job->driver->name_of(line, name);
+        if (*line == '[' && job->driver->heading != NULL)
+            ours = strstr(line, job->driver->heading) == line;
+        if (!ours || strcasecmp(name, job->setting.name) != 0 ||
+            adds_another(job, line)) {
+            buf_printf(&job->edited, "%s\n", lines->words[i]);
+        } else if (wanted && i >= free_from) {
+            add_line(job, &job->edited);
+            wanted = false;
+        }
+    }
+    if (wanted && !ours)
+        buf_printf(&job->edited, "%s\n", job->driver->heading);
+    if (wanted)
+        add_line(job, &job->edited);
+}
+
+/* Blanks and comments do not count, except within quotes. */
+static bool is_same_rule(const char *one, const char *other)
+{
+    for (bool quoted = false;; quoted ^= *one++ == '"', other++) {
+        if (!quoted && strchr(" \t\r#", *one) != NULL &&
+            strchr(" \t\r#", *other) != NULL) {
+            one += strspn(one, " \t\r");
+            other += strspn(other, " \t\r");
+            if (strchr("#", *one) != NULL && strchr("#", *other) != NULL)
+                return true;
+        }
+        if (*one != *other || *one == '\0')
+            return false;
+    }
+}
+
+static void edit_rule(struct job *job, const struct argv *lines,
+                      const char *rule)
+{
+    bool first = strcmp(job->verb, "add-first") == 0,
+         last = strcmp(job->verb, "add") == 0;
+
+    for (size_t i = 0; i < lines->count; i++) {
+        const char *line = lines->words[i] + strspn(lines->words[i], " \t");
+        const bool same = is_same_rule(line, rule + strspn(rule, " \t"));
+
+        if (first && strchr("#\r", *line) == NULL) {
+            buf_printf(&job->edited, "%s\n", rule);
+            first = false;
+        }
+        if (!same || last)
+            buf_printf(&job->edited, "%s\n", lines->words[i]);
+        last &= !same;
+    }
+    if (first || last)
+        buf_printf(&job->edited, "%s\n", rule);
+}
+
+/* Edits `text`, which may be the last result. False: that has changed nothing. */
+static bool edit(struct job *job, const char *text, const char *word)
+{
+    struct buf before = {0};
+    struct argv lines = {0};
+
+    config_file_split(text, &lines);
+    for (size_t i = 0; i < lines.count; i++)
+        buf_printf(&before, "%s\n", lines.words[i]);
+    buf_reset(&job->edited);
+    if (!job->rules)
+        edit_setting(job, &lines);
+    else if (strcmp(job->verb, "load") == 0)
+        buf_printf(&job->edited, "%s", word);
+    else
+        edit_rule(job, &lines, word);
+    const bool changed = strcmp(buf_text(&before), buf_text(&job->edited)) != 0;
+    buf_free(&before);
+    argv_free(&lines);
+    return changed;
+}
+
+/* --- the steps --- */
+
+static int show(struct job *job)
+{
+    struct config_setting *setting = &job->setting;
+    const bool all = *job->words == NULL;
+    struct argv names = {0};
+    int rc = 0;
+
+    if (all)
+        job->driver->list(job->context, &names);
+    for (const char *const *name = all ? (const char *const *)names.words
+                                       : job->words;
+         rc == 0 && name != NULL && *name != NULL &&
+         (rc = look(job, *name)) == 0;
+         name++) {
+        struct buf shown = {0};
+
+        ocf_one_line(buf_text(&setting->running), setting->running.len);
+        config_secret_hide_value(setting->name, buf_text(&setting->running),
+                                 &shown);
+        /* A script that asks by name needs the value. The tool hides it on a terminal. */
+        if (setting->known)
+            printf("%s\t%s\t%s\n", setting->name,
+                   buf_text(all ? &shown : &setting->running),
+                   buf_text(&setting->place));
+        else if (!all)
+            rc = ORDER_STEP_FAIL("the server has no setting %s", setting->name);
+        buf_free(&shown);
+    }
+    argv_free(&names);
+    return rc;
+}
+
+/* All refusals are reported at once. */
+#define REFUSE(job, format, ...)                                               \
+    buf_printf(&(job)->refusals, "%s" format,                                  \
+               (job)->refusals.len > 0 ? "; " : "", __VA_ARGS__)
+
+static bool loads_plugin(const struct job *job)
+{
+    char name[CONFIG_NAME_BYTES];
+
+    for (const char *const *word = job->words; *word != NULL; word++) {
+        job->driver->name_of(*word, name);
+        if (is_among(job->driver->loaders, name) &&
+            config_step_value_of(*word) != NULL)
+            return true;
+    }
+    return false;
+}
+
+static bool is_refused(struct job *job, bool changed)
+{
+    struct config_setting *setting = &job->setting;
+    const char *name = setting->name;
+    const bool resets = setting->value == NULL;
+
+    if (setting->refusal.len > 0)
+        REFUSE(job, "%s %s", name, buf_text(&setting->refusal));
+    else if (resets && !changed && setting->place.len > 0)
+        REFUSE(job,
+               "%s is set in %s, an included file or another section: set "
+               "another value instead",
+               name, buf_text(&setting->place));
+    else if (!setting->known && !(resets && changed))
+        REFUSE(job, "the server has no setting %s", name);
+    else
+        return false;
+    if (setting->remedy.len > 0)
+        buf_printf(&job->remedies, " %s;", buf_text(&setting->remedy));
+    return true;
+}
+
+static void check_setting(struct job *job, bool changed)
+{
+    struct config_setting *setting = &job->setting;
+    const char *name = setting->name, *place = buf_text(&setting->place);
+    const bool resets = setting->value == NULL,
+               included = strstr(place, job->file.path) != place;
+
+    /* Only the trial knows the options of a new plugin. */
+    if (!setting->known && !resets && loads_plugin(job))
+        setting->known = setting->restarts = true;
+    if (is_refused(job, changed))
+        return;
+    if (*place != '\0' && (resets || !is_among(job->driver->additive, name)) &&
+        (included || job->grouped))
+        printf("note\t%s is also set in %s, which %s counts.\n", name,
+               included ? place : "another section",
+               resets ? "still" : "no longer");
+    if (!resets && config_step_matches("'*'", setting->value))
+        printf("note\tThe quotes become part of the value of %s.\n", name);
+    fputs(buf_text(&setting->notes), stdout);
+    if (setting->warning.len > 0 && !is_in_force(setting))
+        printf("warning\t%s\n", buf_text(&setting->warning));
+    if (setting->restarts && (changed || setting->pending) &&
+        !is_in_force(setting))
+        printf("restart\t%s\n", name);
+    if (!resets) {
+        add_line(job, &job->added);
+        argv_add(&job->names, "%s", name);
+    }
+}
+
+/*
+ * A later line may set the same setting under another name, and would override
+ * the new line. So the server must read the same values as it does with the new
+ * lines repeated at the end.
+ */
+static int try_values(struct job *job, const char *path, const char *text)
+{
+    const struct config_driver *driver = job->driver;
+    struct argv read = {0}, wanted = {0};
+    struct buf repeated = {0};
+
+    buf_printf(&repeated, "%s\n%s\n%s", text,
+               driver->heading != NULL ? driver->heading : "",
+               buf_text(&job->added));
+    int rc = driver->foresee(job->context, path, &job->names, &read) != 0 ||
+             config_file_write(&job->file, TRIAL, buf_text(&repeated)) != 0 ||
+             driver->foresee(job->context, path, &job->names, &wanted) != 0;
+
+    for (size_t i = 0; rc == 0 && i < read.count && i < wanted.count; i++) {
+        if (strcmp(read.words[i], wanted.words[i]) != 0)
+            rc = ORDER_STEP_FAIL("a later line of %s sets %s under another "
+                                 "name, and would win at the next start: "
+                                 "remove that line",
+                                 job->file.path, job->names.words[i]);
+    }
+    argv_free(&read);
+    argv_free(&wanted);
+    buf_free(&repeated);
+    return rc;
+}
+
+static int try_text(struct job *job, const char *text)
+{
+    char path[PATH_MAX + sizeof TRIAL];
+
+    snprintf(path, sizeof path, "%s" TRIAL, job->file.real);
+    const int rc =
+        config_file_write(&job->file, TRIAL, text) != 0 ||
+        job->driver->try_file(job->context, path,
+                              job->rules ? NULL : buf_text(&job->added)) != 0 ||
+        (job->names.count > 0 && try_values(job, path, text) != 0);
+    config_file_write(&job->file, TRIAL, NULL);
+    return rc;
+}
+
+static int check(struct job *job)
+{
+    const char *text = buf_text(&job->file.text);
+
+    printf("file\t%s\n", job->file.path);
+    for (const char *const *word = job->words; *word != NULL; word++) {
+        if (job->rules)
+            edit(job, text, *word);
+        else if (look(job, *word) != 0)
+            return 1;
+        else
+            check_setting(job, edit(job, text, *word));
+        text = buf_text(&job->edited);
+    }
+    if (job->refusals.len > 0)
+        return ORDER_STEP_FAIL(
+            "%s%s%s", buf_text(&job->refusals),
+            job->remedies.len > 0
+                ? ". Run each statement there by itself, without a reload:"
+                : "",
+            buf_text(&job->remedies));
+    if (strcmp(job->verb, "add") == 0)
+        puts("note\tThe first rule that matches counts. --first puts this one "
+             "before the others.");
+    return config_file_print_difference(&job->file, text) != 0 ||
+           try_text(job, text) != 0;
+}
+
+static int keep(struct job *job)
+{
+    buf_printf(&job->kept, "%s%c%s%c", job->id, 0, buf_text(&job->file.text),
+               0);
+    for (const char *const *word = job->words; !job->rules && *word != NULL;
+         word++) {
+        if (look(job, *word) != 0)
+            return 1;
+        buf_printf(&job->kept, "%s=%s%c", job->setting.name,
+                   buf_text(&job->setting.running), 0);
+    }
+    const int rc = durable_write(paths_state_dir(), job->kept_name,
+                                 job->kept.data, job->kept.len, 0);
+    return rc != 0 && ORDER_STEP_FAIL("cannot write to %s: %s",
+                                      paths_state_dir(), strerror(rc));
+}
+
+/*
+ * Returns the text that config-keep has saved, and leaves its edited form in
+ * `edited`. NULL: nothing was saved for this ID, or the file is now neither of
+ * the two, so somebody else has changed it.
+ */
+static const char *recall(struct job *job)
+{
+    const char *now = buf_text(&job->file.text);
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof path, "%s/%s", paths_state_dir(), job->kept_name);
+    if (!callback_load(path, &job->kept) ||
+        strcmp(buf_text(&job->kept), job->id) != 0)
+        return NULL;
+    const char *before = strchr(buf_text(&job->kept), '\0') + 1, *text = before;
+    for (const char *const *word = job->words; *word != NULL; word++) {
+        take(job, *word);
+        edit(job, text, *word);
+        text = buf_text(&job->edited);
+    }
+    return strcmp(now, before) == 0 || strcmp(now, text) == 0 ? before : NULL;
+}
+
+static int confirm(struct job *job)
+{
+    return job->driver->confirm != NULL ? job->driver->confirm(job->context)
+                                        : 0;
+}
+
+/* Whether a word after this one names the present setting too. */
+static bool is_repeated(const struct job *job, const char *const *word)
+{
+    char name[CONFIG_NAME_BYTES];
+
+    while (*++word != NULL) {
+        job->driver->name_of(*word, name);
+        if (strcmp(name, job->setting.name) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* With `kept`, the saved text, it sets the values that follow that. */
+static int set(struct job *job, const char *kept)
+{
+    struct config_setting *setting = &job->setting;
+    struct argv words = {0};
+    int rc = 0;
+
+    for (const char *const *word = job->words; rc == 0 && *word != NULL;
+         word++) {
+        if (kept != NULL)
+            kept = strchr(kept, '\0') + 1;
+        rc = look(job, kept != NULL ? kept : *word);
+        if (rc == 0 && setting->known && !setting->restarts &&
+            !is_in_force(setting) && !is_repeated(job, word))
+            argv_add(&words, "%s%s", setting->name,
+                     setting->value != NULL ? setting->value - 1 : "");
+    }
+    if (rc == 0 && words.count > 0)
+        rc = job->driver->set(job->context, &words);
+    argv_free(&words);
+    return rc;
+}
+
+static int change(struct job *job, bool undoes)
+{
+    const struct config_driver *driver = job->driver;
+    const char *kept = recall(job),
+               *text = undoes ? kept : buf_text(&job->edited);
+
+    if (kept == NULL) {
+        order_step_say("%s was changed by somebody else, and stays as it is",
+                       job->file.path);
+        return undoes ? printf("left\n") < 0 : 1;
+    }
+    if (strcmp(text, buf_text(&job->file.text)) != 0 &&
+        config_file_write(&job->file, "", text) != 0)
+        return 1;
+    const int reloaded =
+        driver->reload != NULL ? driver->reload(job->context) : 0;
+    if (driver->connect(job->context) != 0)
+        return undoes ? printf("restart\n") < 0 : 1;
+    if (driver->set != NULL && set(job, undoes ? kept : NULL) != 0)
+        return undoes ? printf("restart\n") < 0 : 1;
+    return reloaded != 0 ||
+           (!undoes && driver->reload != NULL && confirm(job) != 0);
+}
+
+static bool has_line(const char *text, const char *line)
+{
+    for (const char *at = text; (at = strstr(at, line)) != NULL; at++) {
+        if ((at == text || at[-1] == '\n') && strcspn(at, "\n") == strlen(line))
+            return true;
+    }
+    return false;
+}
+
+/* Fails for a line that `other` lacks, and that says where the node's own files are. */
+static int check_places(struct job *job, const char *text, const char *other)
+{
+    struct argv lines = {0};
+    int rc = 0;
+
+    config_file_split(text, &lines);
+    for (size_t i = 0; rc == 0 && i < lines.count; i++) {
+        const char *line = lines.words[i],
+                   *name = take(job, line + strspn(line, " \t"))->name;
+
+        if (config_step_matches("@(*dir?(name)|*@(data|undo)_directory|*[bd]"
+                                "filename|*_file_path|hba_file|@(log_bin|relay_"
+                                "log)?(_index)|log_basename|appendonly)",
+                                name) &&
+            !has_line(other, line))
+            rc = ORDER_STEP_FAIL("%s differs from the primary's, and the "
+                                 "node's data depend on it: use set instead",
+                                 name);
+    }
+    argv_free(&lines);
+    return rc;
+}
+
+static int copy(struct job *job)
+{
+    const char *before = buf_text(&job->file.text);
+
+    printf("file\t%s\n", job->file.path);
+    if (config_file_print_difference(&job->file, *job->words) != 0)
+        return 1;
+    if (!job->rules && strcmp(job->id, "back") != 0 &&
+        (check_places(job, before, *job->words) != 0 ||
+         check_places(job, *job->words, before) != 0 ||
+         try_text(job, *job->words) != 0))
+        return 1;
+    if (*job->id == '\0' || strcmp(before, *job->words) == 0)
+        return 0;
+    printf("note\tThe old file is %s" OLD ".\n", job->file.real);
+    return config_file_write(&job->file, OLD, before) != 0 ||
+           config_file_write(&job->file, "", *job->words) != 0;
+}
+
+static int run(struct job *job, const char *step)
+{
+    if (strcmp(step, "end") == 0)
+        return durable_remove(paths_state_dir(), job->kept_name) != 0;
+    if (job->driver->locate(job->context, job->rules, &job->file) != 0 ||
+        config_file_read(&job->file) != 0)
+        return 1;
+    if (strcmp(step, "read") == 0)
+        return fputs(buf_text(&job->file.text), stdout) < 0;
+    if (strcmp(step, "copy") == 0 && *job->words != NULL)
+        return copy(job);
+    if (strcmp(step, "apply") == 0 || strcmp(step, "undo") == 0)
+        return change(job, strcmp(step, "undo") == 0);
+    if (job->driver->connect(job->context) != 0)
+        return 1;
+    if (strcmp(step, "login") == 0)
+        return job->driver->log_in(job->context, job->words), 0;
+    return strcmp(step, "show") == 0    ? show(job)
+           : strcmp(step, "check") == 0 ? check(job)
+           : strcmp(step, "keep") == 0  ? keep(job)
+           : strcmp(step, "confirm") == 0
+               ? confirm(job)
+               : ORDER_STEP_FAIL("upgrade its hotwarm first");
+}
+
+int config_step_run(const struct order_call *call,
+                    const struct config_driver *driver)
+{
+    struct job job = {.driver = driver,
+                      .context = call->context,
+                      .id = call->words[0],
+                      .verb = call->words[1],
+                      .words = call->words + 2,
+                      .rules = strcmp(call->words[1], "settings") != 0};
+
+    snprintf(job.kept_name, sizeof job.kept_name, "%s.config",
+             ocf_instance(call->ocf));
+    /*
+     * A check may run beside another command, so steps take a lock. Without a
+     * run directory there is no lock, but also no server to check.
+     */
+    if (smallfile_exists(run_dir_of(call->ocf), ".") &&
+        !run_dir_lock(call->ocf, "config.lock", ocf_deadline_ms(call->ocf)))
+        return ORDER_STEP_FAIL("another hotwarm config does not end");
+    const int rc = run(&job, strchr(call->name, '-') + 1);
+    if (rc != 0 && *call->database->trouble != '\0')
+        order_step_say("%s", call->database->trouble);
+    take(&job, "");
+    buf_free(&job.file.text);
+    buf_free(&job.edited);
+    buf_free(&job.added);
+    argv_free(&job.names);
+    buf_free(&job.refusals);
+    buf_free(&job.remedies);
+    buf_free(&job.kept);
+    return rc != 0;
+}

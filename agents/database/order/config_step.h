@@ -1,0 +1,113 @@
+/* config_step: a node's part of `hotwarm config`, for any driver.
+ *
+ * WHAT
+ *   Only the main file is edited, and so that it wins over those that it includes. Each step takes
+ *   ID VERB WORD…. The verb "settings" takes NAME=VALUE, or NAME for a reset; the others edit pg_hba.conf.
+ *
+ *      config-show      prints NAME, VALUE and PLACE with tabs between them
+ *      config-read      prints the file; also without a server, as the next
+ *      config-copy      prints how WORD differs from it, and replaces it unless ID is "". "back": no checks
+ *      config-check     tries an edited copy. Prints the lines file, -, +, note, warning and restart
+ *      config-keep      saves the file and the values in force, in STATE_DIR/RESOURCE.config
+ *      config-apply     replaces the file, and changes what needs no restart
+ *      config-confirm   after a restart: the server works with that file
+ *      config-login     logs in over TCP. Prints "client", "standby" and "write", each with "ok" or why not.
+ *                       If a WORD concerns PostgreSQL's archive, also "archive"
+ *      config-undo      as config-apply, with what was saved; also without a server
+ *      config-end       removes what was saved
+ *
+ * INVARIANTS (tests/ocf/run-config)
+ *   A file that somebody else has changed since config-keep is not overwritten.
+ *   config-check passes only if the server accepts the whole edited configuration, and takes each new
+ *   value from it.
+ */
+#ifndef HOTWARM_AGENTS_DATABASE_ORDER_CONFIG_STEP_H
+#define HOTWARM_AGENTS_DATABASE_ORDER_CONFIG_STEP_H
+
+#include "agents/database/order/config_file.h"
+#include "agents/database/order/order_step.h"
+
+enum { CONFIG_NAME_BYTES = 512, CONFIG_LOGIN_MS = 15000 };
+
+struct config_setting {
+    char name[CONFIG_NAME_BYTES];
+    const char *value; /* NULL: a reset */
+
+    /* Set by `look`. */
+    struct buf running, place; /* "FILE line N" of the line that counts */
+    struct buf refusal;        /* completes "NAME " */
+    struct buf remedy;         /* a statement that ends the refusal */
+    struct buf
+        warning;      /* a sentence: what the new value destroys or locks out */
+    struct buf notes; /* lines "note\tTEXT" for config-check */
+    bool known, restarts, pending;
+    bool
+        rereads; /* the same value again makes the server read that file again */
+};
+
+/* Sets the refusal for one of the agent's settings. `parameters` has " SETTING=PARAMETER " for those that a
+ * parameter of the resource sets. */
+void config_step_refuse_agents(struct config_setting *setting,
+                               const char *parameters);
+
+/* Functions that return int return 0, or fail as a step does. */
+struct config_driver {
+    /* A line is NAME, `equals`, and the quoted value. `heading`, if any, begins the server's lines. */
+    const char *equals, *heading;
+    char quote;
+
+    /* Patterns, or NULL: other headings that the server may read, and the names whose lines add up
+     * until one has no value. */
+    const char *groups, *cumulative;
+
+    /* The same: the names whose lines all count, and those of them that load a plugin. */
+    const char *additive, *loaders;
+
+    /* The name in a line, as `look` wants it. */
+    void (*name_of)(const char *line, char name[CONFIG_NAME_BYTES]);
+
+    /* Sets the first three members. */
+    int (*locate)(void *context, bool rules, struct config_file *file);
+
+    /* The rest need this. */
+    int (*connect)(void *context);
+    void (*list)(void *context, struct argv *names); /* those in the files */
+    int (*look)(void *context, struct config_setting *setting);
+
+    /* `path` is the edited copy: the file's path and a suffix with one dot.
+     * `lines` are the new ones; NULL for rules. With "", it may lack a connection. */
+    int (*try_file)(void *context, const char *path, const char *lines);
+
+    /* Adds a line to `values` for each name: what a start with that copy would read, in any spelling. */
+    int (*foresee)(void *context, const char *path, const struct argv *names,
+                   struct argv *values);
+
+    /* Calls config_step_report for each check. */
+    void (*log_in)(void *context, const char *const *words);
+
+    /* Each may be NULL. `set` gets all that need no restart, as NAME=VALUE or NAME, because a server may
+     * accept one only together with another. */
+    int (*set)(void *context, const struct argv *words);
+    int (*reload)(void *context);
+    int (*confirm)(void *context);
+};
+
+int config_step_run(const struct order_call *call,
+                    const struct config_driver *driver);
+
+/* For `log_in`. `why` is "" if the check has passed. */
+void config_step_report(const char *check, const char *why);
+
+/* Fails as a step does, with a server's message that may quote a secret. */
+int config_step_fail(const char *lead, const char *message);
+
+/* The line's first word, in lower case. */
+void config_step_name_of(const char *line, char name[CONFIG_NAME_BYTES]);
+
+/* Of NAME=VALUE; NULL for a reset. */
+const char *config_step_value_of(const char *word);
+
+/* fnmatch with extended patterns, in any letter case. */
+bool config_step_matches(const char *pattern, const char *text);
+
+#endif

@@ -1,0 +1,310 @@
+#include "agents/database/pgsql/commands/effects.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agents/database/order/config_step.h"
+#include "lib/mem.h"
+
+/* --- settings --- */
+
+#define ORIGINS                                                                \
+    "SELECT external_id FROM pg_replication_origin_status WHERE v::int < "     \
+    "(SELECT count(*) FROM pg_replication_origin_status)"
+#define SUBSCRIPTIONS(spare)                                                   \
+    "SELECT subname FROM pg_subscription WHERE subenabled AND v::int < "       \
+    "(SELECT count(*) + " spare " FROM pg_subscription WHERE subenabled)"
+
+#define BELOW(ms) "SELECT v || ' ms' WHERE v::int BETWEEN 1 AND " #ms " - 1"
+#define TIME_LIMIT(name)                                                       \
+    {name, BELOW(10),                                                          \
+     "is too short for any client, so give a unit, such as s or min; it "      \
+     "would be",                                                               \
+     true},                                                                    \
+    {                                                                          \
+        name, BELOW(1000), "ends all that takes longer than", false            \
+    }
+#define LACKS(names, found)                                                    \
+    "SELECT n FROM " names                                                     \
+    " n WHERE n <> '' AND NOT EXISTS (SELECT FROM " found ")"
+#define TABLESPACE "pg_tablespace WHERE lower(spcname) = lower(n)"
+#define IGNORED "names a tablespace that is ignored until it exists"
+#define NOT_HERE "makes statements fail in each database that lacks"
+
+/* Each query gets the new value as `v`, and lists what that would harm. */
+static const struct effect {
+    const char *name, *sql, *text;
+    bool refuses;
+} effects[] = {
+    {"default_transaction_read_only",
+     "SELECT 'ALTER ROLE ALL SET default_transaction_read_only = on' WHERE "
+     "v::bool",
+     "in a file counts as a fault, because the primary takes no writes. For a "
+     "read-only default, run on the primary",
+     true},
+    TIME_LIMIT("statement_timeout"),
+    TIME_LIMIT("transaction_timeout"),
+    TIME_LIMIT("idle_session_timeout"),
+    TIME_LIMIT("idle_in_transaction_session_timeout"),
+    {"default_tablespace", LACKS("btrim(v)", TABLESPACE), IGNORED, false},
+    {"temp_tablespaces",
+     LACKS("regexp_split_to_table(v, '\"? *, *\"?|^\"|\"$')", TABLESPACE),
+     IGNORED, false},
+    {"default_table_access_method", LACKS("btrim(v)", "pg_am WHERE amname = n"),
+     NOT_HERE, false},
+    {"default_text_search_config",
+     LACKS("regexp_replace(v, '^.*[.]|\"', '', 'g')",
+           "pg_ts_config WHERE lower(cfgname) = lower(n)"),
+     NOT_HERE, false},
+    {"default_transaction_isolation", "SELECT v WHERE v = 'serializable'",
+     "makes every query on a standby fail, unless its client chooses another "
+     "level than",
+     false},
+    {"max_prepared_transactions",
+     "SELECT gid FROM pg_prepared_xacts WHERE v::int < (SELECT count(*) FROM "
+     "pg_prepared_xacts)",
+     "is too low for the prepared transactions", true},
+    {"max_replication_slots",
+     ORIGINS " AND current_setting('server_version_num')::int < 180000",
+     "is too low for the replication origins", true},
+    {"max_active_replication_origins", ORIGINS,
+     "is too low for the replication origins", true},
+    {"max_logical_replication_workers", SUBSCRIPTIONS("0"),
+     "stops some of these subscriptions", false},
+    {"max_worker_processes", SUBSCRIPTIONS("1"),
+     "stops some of these subscriptions", false},
+    {"max_slot_wal_keep_size",
+     "SELECT slot_name FROM pg_replication_slots WHERE CASE WHEN NOT "
+     "pg_is_in_recovery() AND v::int >= 0 THEN pg_current_wal_lsn() - "
+     "restart_lsn > v::numeric * 1048576 END",
+     "can invalidate these slots at the next checkpoint", false},
+    {"max_connections",
+     "SELECT count(*) || ' are connected' FROM pg_stat_activity WHERE "
+     "backend_type = 'client backend' HAVING count(*) + current_setting("
+     "'superuser_reserved_connections')::int >= v::int",
+     "leaves no room for a new client", false},
+    {"shared_preload_libraries",
+     "SELECT regexp_split_to_table(current_setting('shared_preload_libraries'"
+     "), '[\", ]+') EXCEPT SELECT regexp_split_to_table(v || ',', '[\", ]+')",
+     "no longer loads", false},
+    {"ssl",
+     "SELECT DISTINCT unnest(user_name) FROM pg_hba_file_rules WHERE type = "
+     "'hostssl' AND auth_method <> 'reject' AND user_name[1] !~ '^hotwarm' "
+     "AND database <> '{replication,postgres}' AND NOT v::bool",
+     "= off ends the hostssl rules of pg_hba.conf for these users", false}};
+
+int pgsql_effects_read(const struct pgsql_paths *paths, const char *path,
+                       const char *name, struct buf *value)
+{
+    struct buf output = {0};
+    struct argv argv = {0};
+
+    argv_add(&argv, "%s/postgres", paths->bin);
+    ARGV_ADD(&argv, "-C", name, "-D", paths->data, "--log-min-messages=fatal");
+    argv_add(&argv, "--config-file=%s", path);
+    argv_add(&argv, "--data-directory=%s", paths->data);
+    const int rc = config_file_capture(
+        paths->dir.uid, NULL, (const char *const *)argv.words, &output);
+
+    buf_printf(value, "%.*s", (int)strcspn(buf_text(&output), "\n"),
+               buf_text(&output));
+    argv_free(&argv);
+    buf_free(&output);
+    return rc;
+}
+
+static int judge(struct pgsql_conn *conn, const struct effect *effect,
+                 const char *value)
+{
+    char *quoted = mem_calloc(2, strlen(value) + 2);
+    const bool answered = pgsql_conn_query(
+        conn,
+        "SELECT string_agg(item::text, ', ' ORDER BY item) AS list FROM "
+        "CAST(%s AS text) v, LATERAL (%s) harm (item)",
+        pgsql_conn_quote(value, quoted), effect->sql);
+    const char *list = pgsql_conn_text(conn, "list");
+
+    free(quoted);
+    if (!answered)
+        return ORDER_STEP_FAIL("cannot check %s: %s", effect->name,
+                               pgsql_conn_error(conn));
+    if (*list != '\0' && effect->refuses)
+        return ORDER_STEP_FAIL("%s %s: %s", effect->name, effect->text, list);
+    if (*list != '\0')
+        printf("warning\t%s %s: %s.\n", effect->name, effect->text, list);
+    return 0;
+}
+
+/*
+ * If the present file cannot be read, the value counts as changed. That file
+ * may have an error, which the new one repairs.
+ */
+static bool keeps_value(const struct pgsql_paths *paths, const char *present,
+                        const char *name, const char *value)
+{
+    struct buf old = {0};
+    const bool same = pgsql_effects_read(paths, present, name, &old) == 0 &&
+                      strcmp(buf_text(&old), value) == 0;
+
+    buf_free(&old);
+    return same;
+}
+
+static bool hoards_wal(const struct pgsql_session *session, const char *path)
+{
+    struct buf mode = {0}, command = {0};
+
+    pgsql_effects_read(&session->paths, path, "archive_mode", &mode);
+    if (config_step_matches("@(on|always)", buf_text(&mode))) {
+        pgsql_effects_read(&session->paths, path, "archive_command", &command);
+        if (PGSQL_CONN_HOLDS(
+                session->conn,
+                "current_setting('archive_library', true) IS NOT NULL"))
+            pgsql_effects_read(&session->paths, path, "archive_library",
+                               &command);
+    }
+    const bool hoards = config_step_matches("@(on|always)", buf_text(&mode)) &&
+                        command.len == 0;
+
+    buf_free(&mode);
+    buf_free(&command);
+    return hoards;
+}
+
+/* A reload takes all files. The agent reloads whenever it writes one of its own. */
+static void name_edited_files(struct pgsql_conn *conn)
+{
+    if (pgsql_conn_query(
+            conn, "SELECT string_agg(f, ', ' ORDER BY f) AS list FROM (SELECT "
+                  "DISTINCT sourcefile FROM pg_file_settings) s (f) "
+                  "WHERE (pg_stat_file(f, true)).modification > "
+                  "pg_conf_load_time() AND f !~ '/hotwarm[^/]*$'") &&
+        *pgsql_conn_text(conn, "list") != '\0')
+        printf("warning\tThe changes in these files since the last reload take "
+               "effect too: %s.\n",
+               pgsql_conn_text(conn, "list"));
+}
+
+int pgsql_effects_check_settings(const struct pgsql_session *session,
+                                 const char *path, const char *present)
+{
+    struct buf value = {0};
+    int rc = 0;
+
+    for (size_t i = 0; rc == 0 && i < sizeof effects / sizeof effects[0]; i++) {
+        const char *name = effects[i].name;
+
+        if (!PGSQL_CONN_HOLDS(session->conn,
+                              "current_setting('%s', true) IS NOT NULL", name))
+            continue;
+        buf_reset(&value);
+        rc = pgsql_effects_read(&session->paths, path, name, &value);
+        if (rc == 0 &&
+            !keeps_value(&session->paths, present, name, buf_text(&value)))
+            rc = judge(session->conn, &effects[i], buf_text(&value));
+    }
+    if (rc == 0 && hoards_wal(session, path) && !hoards_wal(session, present))
+        puts("warning\tWith archive_mode and no archive_command, the primary "
+             "keeps all WAL until its disk is full.");
+    name_edited_files(session->conn);
+    buf_free(&value);
+    return rc;
+}
+
+/* --- rules --- */
+
+/* Takes the path. A line with quotes, a continuation or an inclusion is `vague`. */
+#define RULES                                                                  \
+    "WITH rule AS (SELECT n, f[1] AS type, string_to_array(f[2], ',') AS "     \
+    "dbs, string_to_array(f[3], ',') AS users, f[4] AS address, CASE WHEN "    \
+    "f[4] ~ '^[0-9a-fA-F:.]+/[0-9]+$' AND NOT vague THEN f[4]::inet END AS "   \
+    "net, f[4 + (f[1] <> 'local')::int] = 'reject' AND NOT vague AS rejects, " \
+    "f, vague FROM "                                                           \
+    "regexp_split_to_table(encode(pg_read_binary_file(%s), 'escape'), '\\n') " \
+    "WITH ORDINALITY t (line, n), btrim(regexp_replace(line, '#.*', ''), "     \
+    "E' \\t\\r') bare, regexp_split_to_array(bare, '\\s+') f, textregexeq("    \
+    "bare, '[\"\\\\]|,\\s|^include') vague WHERE bare ~ "                      \
+    "'^(host|local|include)' OR "                                              \
+    "vague) "
+
+/* Whether a rule may admit the client `c` before one certainly rejects it. */
+#define ADMITTED                                                               \
+    "coalesce((SELECT NOT coalesce(rejects, false) FROM rule WHERE type !~ "   \
+    "CASE WHEN c.address IS NULL THEN '^host' ELSE '^local' END AND (vague "   \
+    "OR "                                                                      \
+    "CASE WHEN rejects THEN type IN ('host', 'local') AND dbs && "             \
+    "ARRAY['all', c.db] AND "                                                  \
+    "users && ARRAY['all', c.name] AND (type = 'local' OR address = 'all' OR " \
+    "c.address <<= "                                                           \
+    "net) ELSE (dbs && ARRAY['all', c.db] OR dbs::text ~ '[@/]|same') AND "    \
+    "(users && ARRAY['all', c.name] OR users::text ~ '[@/+]') AND "            \
+    "coalesce(c.address <<= net, true) END) ORDER BY n LIMIT 1), false)"
+
+/* On the socket, the agent's own rule admits the first superuser. */
+static bool ask(struct pgsql_conn *conn, const char *path)
+{
+    char quoted[2 * PATH_MAX + 64];
+
+    return pgsql_conn_query(
+        conn,
+        RULES
+        "SELECT (SELECT string_agg(DISTINCT format('%%s to %%s from %%s', "
+        "name, "
+        "db, coalesce(host(address), 'the socket')), ', ') FROM (SELECT "
+        "usename::text, datname::text, "
+        "client_addr FROM pg_stat_activity WHERE backend_type = 'client "
+        "backend' AND (client_addr IS NOT NULL OR usename <> session_user AND "
+        "usesysid <> 10) AND usename !~ '^hotwarm' AND "
+        "application_name !~ '^hotwarm') c (name, db, address) WHERE "
+        "NOT " ADMITTED ") AS refused, coalesce((SELECT NOT coalesce(rejects, "
+        "false) FROM rule WHERE type <> 'local' AND rejects IS NOT TRUE OR "
+        "type = 'host' AND dbs = "
+        "'{all}' AND users = '{all}' AND address IN ('all', '0.0.0.0/0') ORDER "
+        "BY n LIMIT 1), false)::int AS admits",
+        pgsql_conn_quote(path, quoted));
+}
+
+/* Such a rule matches the account, and then cannot verify its password. */
+static void name_old_hashes(struct pgsql_conn *conn, const char *path,
+                            const char *present)
+{
+    char quoted[2][2 * PATH_MAX + 64];
+
+    if (pgsql_conn_query(
+            conn,
+            "SELECT string_agg(rolname, ', ' ORDER BY rolname) AS list FROM "
+            "pg_authid WHERE rolcanlogin AND rolpassword ^@ 'md5' AND EXISTS ("
+            "SELECT FROM ((" RULES "SELECT users, f FROM rule) EXCEPT (" RULES
+            "SELECT users, f FROM rule)) added "
+            "WHERE 'scram-sha-256' = ANY (f[5:6]) AND users && ARRAY['all', "
+            "rolname::text])",
+            pgsql_conn_quote(path, quoted[0]),
+            pgsql_conn_quote(present, quoted[1])) &&
+        *pgsql_conn_text(conn, "list") != '\0')
+        printf("warning\tA rule with scram-sha-256 refuses these roles until "
+               "their MD5 passwords are set again: %s.\n",
+               pgsql_conn_text(conn, "list"));
+}
+
+int pgsql_effects_check_rules(const struct pgsql_session *session,
+                              const char *path, const char *present)
+{
+    struct pgsql_conn *conn = session->conn;
+    const bool admitted =
+        ask(conn, present) && pgsql_conn_number(conn, "admits") == 1;
+
+    if (!ask(conn, path))
+        return ORDER_STEP_FAIL("cannot compare the rules with the clients: %s",
+                               pgsql_conn_error(conn));
+    if (admitted && pgsql_conn_number(conn, "admits") == 0)
+        return ORDER_STEP_FAIL("these rules would lock out every client that "
+                               "uses TCP: keep a rule that admits one");
+    if (*pgsql_conn_text(conn, "refused") != '\0')
+        printf("warning\tThese connected clients could not log in again: %s.\n",
+               pgsql_conn_text(conn, "refused"));
+    name_old_hashes(conn, path, present);
+    name_edited_files(conn);
+    return 0;
+}

@@ -1,0 +1,25 @@
+/* effects: what an edited file would do to the server's clients, slots and subscriptions.
+ *
+ * WHAT
+ *   For config-check (config_step.h), once the server has accepted the file. The checks print
+ *   warnings, and fail for a change that the server or its clients would not survive. `present` is the
+ *   file that `path` would replace.
+ *
+ *   The agent's own rules come first in the server's pg_hba.conf, so no login of the agent shows whom
+ *   the others lock out. A rule counts as admitting a client unless it certainly does not: groups,
+ *   files, patterns and host names are not resolved.
+ */
+#ifndef HOTWARM_AGENTS_DATABASE_PGSQL_COMMANDS_EFFECTS_H
+#define HOTWARM_AGENTS_DATABASE_PGSQL_COMMANDS_EFFECTS_H
+
+#include "agents/database/pgsql/session.h"
+
+/* All return as a step does. The first appends what a start with `path` would read, in base units. */
+int pgsql_effects_read(const struct pgsql_paths *paths, const char *path,
+                       const char *name, struct buf *value);
+int pgsql_effects_check_settings(const struct pgsql_session *session,
+                                 const char *path, const char *present);
+int pgsql_effects_check_rules(const struct pgsql_session *session,
+                              const char *path, const char *present);
+
+#endif

@@ -1,0 +1,339 @@
+#include "agents/database/pgsql/commands/reconfigure.h"
+
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agents/database/pgsql/commands/effects.h"
+#include "agents/database/pgsql/server/param.h"
+#include "agents/database/pgsql/server/pgbouncer.h"
+#include "agents/database/pgsql/server/standby_settings.h"
+
+enum { ARCHIVE_MS = 30000 };
+
+/* Without a command, WAL is kept on purpose. */
+#define ARCHIVES                                                               \
+    "current_setting('archive_mode') <> 'off' AND "                            \
+    "concat(current_setting('archive_command'), "                              \
+    "current_setting('archive_library', true)) <> ''"
+
+static const char AGENTS[] =
+    "@(data_directory|config_file|hba_file|primary_conninfo|primary_slot_name|"
+    "restore_command|"
+    "synchronous_standby_names|synchronized_standby_slots|recovery_target*|"
+    "recovery_min_apply_delay|promote_trigger_file|hotwarm.*)";
+
+/* Takes the name. Reading the files sets pending_restart. This session has its own value of some
+ * settings. Any name with a dot is allowed, unless a loaded library has that prefix. */
+#define LOOK                                                                   \
+    "SELECT CASE WHEN source = 'client' THEN coalesce(given, boot_val) ELSE "  \
+    "current_setting(n, true) END AS running, "                                \
+    "s.name, place, altered::int, (context = 'postmaster')::int AS restarts, " \
+    "(context = 'internal')::int AS fixed, "                                   \
+    "pending_restart::int, (source = 'command line' AND n "                    \
+    "!~ " PGSQL_STANDBY_SETTINGS_LIMITS ")::int AS passed, "                   \
+    "(s.name IS NOT NULL OR n ~ '[.]' AND NOT EXISTS (SELECT FROM "            \
+    "pg_settings WHERE starts_with(name, split_part(n, '.', 1) || "            \
+    "'.')))::int AS known "                                                    \
+    "FROM lower(%s) n LEFT JOIN pg_settings s ON lower(s.name) = n LEFT JOIN " \
+    "LATERAL (SELECT setting AS given, altered, "                              \
+    "sourcefile || ' line ' || sourceline AS place FROM pg_file_settings, "    \
+    "texticlike(sourcefile, '%%/" PGSQL_PATHS_AUTO_CONF "') altered "          \
+    "WHERE lower(name) = n AND " PGSQL_PATHS_NOT_REPEATED                      \
+    " AND NOT (altered AND EXISTS (SELECT FROM pg_file_settings WHERE (name, " \
+    "setting) = ('hotwarm.saved_' || n, 'default'))) "                         \
+    "ORDER BY seqno DESC LIMIT 1) f ON true"
+
+static int locate(void *context, bool rules, struct config_file *file)
+{
+    struct pgsql_session *session = context;
+    const char *config = session->paths.config;
+    char text[2 * PGSQL_PATHS_BYTES];
+
+    if (!pgsql_session_find_paths(session))
+        return 1;
+    *file =
+        (struct config_file){.uid = session->paths.dir.uid, .trusted = true};
+    snprintf(file->path, sizeof file->path, "%s", config);
+    if (!rules)
+        return 0;
+    smallfile_read_line(&session->paths.dir, "hotwarm.hba", text, sizeof text);
+    const bool started = sscanf(text, "# Made from %511[^:]", file->path) == 1;
+    snprintf(text, sizeof text, "%.*spg_hba.conf",
+             (int)(basename(config) - config), config);
+    if (!started)
+        memcpy(file->path, text, sizeof text);
+    file->trusted = strcmp(text, file->path) == 0;
+    return 0;
+}
+
+static int connect_server(void *session)
+{
+    return pgsql_session_require_conn(session);
+}
+
+static void list(void *context, struct argv *names)
+{
+    struct pgsql_conn *conn = ((struct pgsql_session *)context)->conn;
+
+    for (bool more = pgsql_conn_query(
+             conn, "SELECT DISTINCT lower(name) AS name FROM pg_file_settings "
+                   "WHERE " PGSQL_PATHS_NOT_REPEATED " ORDER BY 1");
+         more; more = pgsql_conn_next(conn)) {
+        if (!config_step_matches(AGENTS, pgsql_conn_text(conn, "name")))
+            argv_add(names, "%s", pgsql_conn_text(conn, "name"));
+    }
+}
+
+static bool is_in_options(const struct ocf *ocf, const char *name)
+{
+    char pattern[CONFIG_NAME_BYTES + 32];
+
+    snprintf(pattern, sizeof pattern, "*@(--|-c|[ '\"])%s=*", name);
+    for (char *at = pattern; (at = strchr(at, '_')) != NULL;)
+        *at = '?';
+    return config_step_matches(pattern, ocf_text(ocf, PGSQL_START_OPT));
+}
+
+static void refuse_altered(struct config_setting *setting)
+{
+    buf_printf(&setting->refusal,
+               "was set with ALTER SYSTEM, which overrides the file");
+    buf_printf(&setting->remedy, "ALTER SYSTEM RESET %s", setting->name);
+}
+
+static void note_own_values(struct pgsql_conn *conn, const char *quoted_name,
+                            struct config_setting *setting)
+{
+    if (pgsql_conn_query(
+            conn,
+            "SELECT string_agg(concat_ws(' in ', 'role ' || rolname, 'database "
+            "' || datname), ', ') AS list FROM pg_db_role_setting LEFT JOIN "
+            "pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = "
+            "setdatabase, unnest(setconfig) s WHERE lower(split_part(s, '=', "
+            "1)) = %s",
+            quoted_name) &&
+        *pgsql_conn_text(conn, "list") != '\0')
+        buf_printf(&setting->notes, "note\t%s keeps its own value for: %s.\n",
+                   setting->name, pgsql_conn_text(conn, "list"));
+}
+
+static int look(void *context, struct config_setting *setting)
+{
+    struct pgsql_session *session = context;
+    struct pgsql_conn *conn = session->conn;
+    const char *name = setting->name, *value = setting->value;
+    const bool commits = strcmp(name, "synchronous_commit") == 0 &&
+                         pgsql_param_is_sync(session->ocf);
+    char quoted[2 * CONFIG_NAME_BYTES + 4];
+
+    if (!pgsql_conn_query(conn, "SELECT count(*) FROM pg_file_settings") ||
+        !pgsql_conn_query(conn, LOOK, pgsql_conn_quote(name, quoted)))
+        return pgsql_session_fail(session, "cannot read the settings");
+    buf_printf(&setting->running, "%s", pgsql_conn_text(conn, "running"));
+    buf_printf(&setting->place, "%s", pgsql_conn_text(conn, "place"));
+    setting->known = pgsql_conn_number(conn, "known") == 1;
+    if (setting->known && value != NULL &&
+        *pgsql_conn_text(conn, "name") == '\0')
+        buf_printf(&setting->notes,
+                   "note\tNo loaded library knows %s, so its spelling is not "
+                   "checked.\n",
+                   name);
+    if (ocf_given(session->ocf, PGSQL_BACKUP_EVERY) &&
+        (value == NULL ? config_step_matches("archive_@(mode|command)", name)
+         : strcmp(name, "archive_mode") == 0
+             ? !config_step_matches("@(on|always)", value)
+             : strcmp(name, "archive_command") == 0 &&
+                   strstr(value, "pgbackrest") == NULL))
+        buf_printf(&setting->notes,
+                   "note\tWithout the present %s, backups will fail.\n", name);
+    setting->restarts = pgsql_conn_number(conn, "restarts") == 1 || commits;
+    setting->pending = pgsql_conn_number(conn, "pending_restart") == 1;
+    if (pgsql_conn_number(conn, "passed") == 1 ||
+        config_step_matches(AGENTS, name) ||
+        is_in_options(session->ocf, name) ||
+        (commits && value != NULL &&
+         !config_step_matches("@(on|remote_apply)", value)))
+        config_step_refuse_agents(setting,
+                                  " listen_addresses=pghost port=pgport "
+                                  "unix_socket_directories=socketdir "
+                                  "restore_command=restore_command ");
+    else if (pgsql_conn_number(conn, "fixed") == 1)
+        buf_printf(&setting->refusal, "cannot be changed");
+    else if (strcmp(name, "max_wal_senders") == 0 && value != NULL &&
+             atoi(value) < 20)
+        buf_printf(&setting->refusal, "must be at least 20");
+    else if (pgsql_conn_number(conn, "altered") == 1)
+        refuse_altered(setting);
+    else
+        note_own_values(conn, quoted, setting);
+    return 0;
+}
+
+static int try_file(void *context, const char *path, const char *lines)
+{
+    const struct pgsql_session *session = context;
+    const struct pgsql_paths *paths = &session->paths;
+    char present[PATH_MAX];
+    struct argv argv = {0};
+
+    ARGV_ADD(&argv, "hotwarm-postgresql",
+             lines != NULL ? "try_edited" : "try_rules", paths->bin,
+             paths->data, paths->config, path);
+    argv_add_text(&argv, ocf_text(paths->ocf, PGSQL_START_OPT));
+    const int rc =
+        order_step_run(paths->dir.uid, NULL, (const char *const *)argv.words);
+    argv_free(&argv);
+    if (rc != 0 || session->conn == NULL)
+        return rc;
+    snprintf(present, sizeof present, "%.*s", (int)(strrchr(path, '.') - path),
+             path);
+    return lines != NULL ? pgsql_effects_check_settings(session, path, present)
+                         : pgsql_effects_check_rules(session, path, present);
+}
+
+static int foresee(void *context, const char *path, const struct argv *names,
+                   struct argv *values)
+{
+    const struct pgsql_session *session = context;
+    struct buf value = {0};
+    int rc = 0;
+
+    for (size_t i = 0; rc == 0 && i < names->count; i++) {
+        buf_reset(&value);
+        rc = pgsql_effects_read(&session->paths, path, names->words[i], &value);
+        argv_add(values, "%s", buf_text(&value));
+    }
+    buf_free(&value);
+    return rc;
+}
+
+static int reload(void *context)
+{
+    const struct pgsql_paths *paths = &((struct pgsql_session *)context)->paths;
+
+    return pgsql_paths_process(paths, "postmaster.pid", ".") != 0 &&
+           ORDER_STEP_RUN(paths->dir.uid, NULL, "hotwarm-postgresql", "reload",
+                          paths->data) != 0;
+}
+
+/* Only a running server judges the settings of its libraries. */
+static int confirm(void *context)
+{
+    struct pgsql_session *session = context;
+    char why[PGSQL_CONN_WHY_BYTES];
+
+    if (!pgsql_conn_query(
+            session->conn,
+            "SELECT s.name, current_database() FROM (VALUES (1)) v LEFT JOIN "
+            "(pg_file_settings f JOIN pg_settings s ON lower(f.name) = "
+            "lower(s.name)) ON error IS NOT NULL AND context <> 'postmaster' "
+            "AND s.name ~ '[.]'"))
+        return pgsql_session_fail(session, "cannot read the settings");
+    if (*pgsql_conn_text(session->conn, "name") != '\0')
+        return ORDER_STEP_FAIL("the server rejects the value of %s",
+                               pgsql_conn_text(session->conn, "name"));
+    if (!pgsql_conn_try_session(
+            &session->paths, pgsql_conn_text(session->conn, "current_database"),
+            session->database->deadline_ms, why))
+        return ORDER_STEP_FAIL("the server does not answer");
+    pgsql_pgbouncer_tend(session);
+    return *why != '\0' && ORDER_STEP_FAIL("new clients are refused: %s", why);
+}
+
+/* After ssl = off, the standbys' rules demand TLS until a monitor has renewed them. */
+static void await_rules(const struct pgsql_session *session)
+{
+    const uint64_t until_ms = ocf_now_ms() + CONFIG_LOGIN_MS;
+    char head[2 * PGSQL_PATHS_BYTES + 256];
+
+    while (
+        PGSQL_CONN_HOLDS(session->conn, "NOT current_setting('ssl')::bool") &&
+        smallfile_read(&session->paths.dir, "hotwarm.hba", head, sizeof head) &&
+        strstr(head, "\n# For hostssl ") != NULL && ocf_now_ms() < until_ms)
+        poll(NULL, 0, 200);
+}
+
+/* Only the archiver can try its command. The restore point gives it a file to store. A command that hangs
+ * or is not found counts no failure. */
+static const char *try_archive(struct pgsql_conn *conn)
+{
+    const uint64_t until_ms = ocf_now_ms() + ARCHIVE_MS;
+
+    if (!PGSQL_CONN_HOLDS(conn, "NOT pg_is_in_recovery() AND " ARCHIVES))
+        return "";
+    if (!pgsql_conn_query(conn, "SELECT archived_count, failed_count, "
+                                "pg_create_restore_point('hotwarm config'), "
+                                "pg_switch_wal() FROM pg_stat_get_archiver()"))
+        return pgsql_conn_error(conn);
+    const uintmax_t stored = pgsql_conn_number(conn, "archived_count"),
+                    failed = pgsql_conn_number(conn, "failed_count");
+
+    while (!PGSQL_CONN_HOLDS(
+        conn, "(pg_stat_get_archiver()).archived_count > %ju", stored)) {
+        if (PGSQL_CONN_HOLDS(conn,
+                             "(pg_stat_get_archiver()).failed_count > %ju + 2",
+                             failed))
+            return "the command fails; the server's log has its error";
+        if (ocf_now_ms() >= until_ms)
+            return "the command hangs or is not found; see the server's log";
+        poll(NULL, 0, 100);
+    }
+    return "";
+}
+
+/* The replication role is no superuser. Without the agent's options, it has a client's limits. */
+static void log_in(void *context, const char *const *words)
+{
+    const struct pgsql_session *session = context;
+    const char *self = session->database->self, *refuses = NULL;
+    char why[PGSQL_CONN_WHY_BYTES], own[PGSQL_SESSION_CONNINFO_BYTES];
+    struct buf plain = {0};
+
+    await_rules(session);
+    struct pgsql_libpq *conn = pgsql_session_connect_to(
+        session, self, "true", ocf_now_ms() + CONFIG_LOGIN_MS, why);
+
+    config_step_report("standby", conn != NULL ? "" : why);
+    pgsql_libpq_close(conn);
+    pgsql_session_conninfo(session, self, "hotwarm", own);
+    buf_printf(&plain, "%s options=''", own);
+    conn = pgsql_libpq_open(buf_text(&plain), "false", session->paths.dir.uid,
+                            ocf_now_ms() + CONFIG_LOGIN_MS, why);
+    if (conn != NULL)
+        refuses = pgsql_libpq_value(conn, "SHOW default_transaction_read_only");
+    config_step_report("client", refuses != NULL ? ""
+                                 : conn != NULL  ? pgsql_libpq_error(conn)
+                                                 : why);
+    if (refuses != NULL)
+        config_step_report("write", strcmp(refuses, "on") == 0
+                                        ? "default_transaction_read_only is on"
+                                        : "");
+    pgsql_libpq_close(conn);
+    buf_free(&plain);
+    while (*words != NULL &&
+           !config_step_matches("archive_@(mode|command|library)?(=*)", *words))
+        words++;
+    if (*words != NULL)
+        config_step_report("archive", try_archive(session->conn));
+}
+
+static int run(const struct order_call *call)
+{
+    static const struct config_driver driver = {.equals = " = ",
+                                                .quote = '\'',
+                                                .name_of = config_step_name_of,
+                                                .locate = locate,
+                                                .connect = connect_server,
+                                                .list = list,
+                                                .look = look,
+                                                .try_file = try_file,
+                                                .foresee = foresee,
+                                                .log_in = log_in,
+                                                .reload = reload,
+                                                .confirm = confirm};
+
+    return config_step_run(call, &driver);
+}
+
+const struct order_step pgsql_reconfigure_steps[] = {{"config-*", 2, run}, {0}};

@@ -1,0 +1,442 @@
+#include "agents/database/redis/commands/reconfigure.h"
+
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agents/database/redis/server/accepted.h"
+#include "agents/database/redis/server/endpoint.h"
+#include "agents/database/redis/server/param.h"
+#include "agents/database/redis/server/paths.h"
+#include "agents/database/redis/session.h"
+#include "agents/database/report/settings.h"
+#include "agents/database/runtime/run_dir.h"
+
+#define NO_START "the server does not start with these settings: "
+
+static const char AGENTS[] =
+    "@(bind|unixsocket|pidfile|?(tls-)port|replicaof|daemonize|supervised|"
+    "shutdown-on-sigterm|@(master|primary)@(user|auth)|"
+    "replica-@(ignore-*|read-only|announce-*)|min-replicas-to-write|repl-@("
+    "backlog-ttl|diskless-sync-delay|diskless-load)|cluster-enabled)";
+
+/* Older files have the first spelling, which the server still accepts. */
+static const char *const old_names[][2] = {
+    {"slave", "replica"},
+    {"ziplist", "listpack"},
+    {"lua-time-limit", "busy-reply-threshold"}};
+
+enum { SPARE_CLIENTS = 8, OLD_NAMES = sizeof old_names / sizeof old_names[0] };
+
+static bool respell(const char *name, const char *from, const char *to,
+                    char other[CONFIG_NAME_BYTES])
+{
+    const char *at = strstr(name, from);
+
+    if (at != NULL)
+        snprintf(other, CONFIG_NAME_BYTES, "%.*s%s%s", (int)(at - name), name,
+                 to, at + strlen(from));
+    return at != NULL;
+}
+
+static void name_of(const char *line, char name[CONFIG_NAME_BYTES])
+{
+    char given[CONFIG_NAME_BYTES];
+
+    config_step_name_of(line, given);
+    memcpy(name, given, sizeof given);
+    for (size_t i = 0; i < OLD_NAMES; i++)
+        respell(given, old_names[i][0], old_names[i][1], name);
+}
+
+static int locate(void *context, bool rules, struct config_file *file)
+{
+    const struct redis_session *redis = context;
+
+    *file = (struct config_file){.uid = redis->config.uid, .trusted = true};
+    snprintf(file->path, sizeof file->path, "%s",
+             redis_paths_config(redis->ocf));
+    return rules;
+}
+
+/* A server that stays full must not hold up an undo, which restarts it. */
+static int connect_server(void *context)
+{
+    const uint64_t until_ms = ocf_now_ms() + CONFIG_LOGIN_MS;
+    struct redis_session *redis = context;
+    char why[REDIS_WHY_BYTES];
+
+    while (!redis_session_try_connect(redis, why) &&
+           redis->failure == REDIS_MAXCLIENTS) {
+        if (ocf_now_ms() >= until_ms)
+            return ORDER_STEP_FAIL("the server refuses connections: %s", why);
+        poll(NULL, 0, 100);
+    }
+    return redis_session_connect(redis);
+}
+
+/* Each directive follows a comment with its place. */
+static void list(void *context, struct argv *lines)
+{
+    const struct redis_session *redis = context;
+    struct redis_trial files = {0};
+
+    redis_config_flatten(redis_paths_config(redis->ocf), redis->config.uid,
+                         &files.config, &files.flat, files.fault);
+    config_file_split(buf_text(&files.flat), lines);
+    buf_free(&files.flat);
+}
+
+static const char *find_refusal(const char *name, const char *value)
+{
+    if (config_step_matches("@(dir|dbfilename|append@(dir|file)name)", name))
+        return "is not allowed, because the existing data depend on it";
+    if (value == NULL)
+        return "";
+    if (strcmp(name, "min-replicas-max-lag") == 0 && atoi(value) == 0)
+        return "must be above 0, or a primary that is cut off would go on "
+               "taking writes";
+    if (strcmp(name, "client-output-buffer-limit") == 0 &&
+        !config_step_matches("normal * @(replica|slave) * pubsub *", value))
+        return "needs the limits of normal, replica and pubsub, in this order";
+    return "";
+}
+
+/* At a start, these lines replace the password that requirepass has set. */
+static void judge_password(const struct redis_session *redis,
+                           const struct argv *lines,
+                           struct config_setting *setting)
+{
+    const bool has_file = ocf_given(redis->ocf, REDIS_PASSWD_FILE);
+
+    if (setting->value == NULL && has_file)
+        return;
+    for (size_t i = 1; i < lines->count && setting->refusal.len == 0; i += 2) {
+        const char *line = lines->words[i], *place = lines->words[i - 1] + 2;
+
+        if (config_step_matches(
+                "user+([ \t])?([\"'])default?([\"'])?([ \t\r]*)", line))
+            buf_printf(
+                &setting->refusal,
+                "would be replaced at the next start by the user "
+                "default in %s. If that line only repeats the password "
+                "and grants all rights, remove it on every node; otherwise "
+                "change the password in both lines by hand",
+                place);
+        else if (config_step_matches("aclfile+([ \t])?([\"'])[!\"' \t\r]*",
+                                     line))
+            buf_printf(&setting->refusal,
+                       "would be replaced at the next start by the aclfile in "
+                       "%s: change the password in both files on every node "
+                       "by hand, and run ACL LOAD",
+                       place);
+    }
+    if (setting->refusal.len == 0 && has_file &&
+        config_step_matches("?(default)", redis->logins.admin.user) &&
+        strcmp(setting->value, redis->logins.admin.password) != 0)
+        buf_printf(&setting->refusal,
+                   "would lock the agent out at the next start: first write "
+                   "the new password to %s on every node",
+                   ocf_text(redis->ocf, REDIS_PASSWD_FILE));
+}
+
+/* Standbys count too, and the agent needs a few connections. */
+static void judge_room(const struct redis_session *redis,
+                       struct config_setting *setting)
+{
+    const struct redisReply *reply =
+        REDIS_COMMAND(redis->conn, "INFO", "clients");
+    const uint64_t open =
+                       redis->info.connected_replicas +
+                       (reply != NULL && reply->str != NULL
+                            ? redis_info_number(reply->str, "connected_clients")
+                            : 0),
+                   wanted = strtoull(setting->value, NULL, 10);
+
+    if (wanted < open + SPARE_CLIENTS &&
+        wanted < strtoull(buf_text(&setting->running), NULL, 10))
+        buf_printf(&setting->refusal,
+                   "must be at least %ju, or it would lock out new clients "
+                   "and the agent",
+                   (uintmax_t)(open + SPARE_CLIENTS));
+}
+
+static void warn(const struct redis_session *redis,
+                 struct config_setting *setting)
+{
+    const char *name = setting->name,
+               *value = setting->value != NULL ? setting->value : "";
+
+    if (strcmp(name, "appendonly") == 0 && redis->info.aof_enabled &&
+        strcasecmp(value, "yes") != 0)
+        buf_printf(&setting->warning,
+                   "Without appendonly, a power cut of all nodes loses the "
+                   "writes since the last dump.");
+    if (strcmp(name, "save") == 0 && setting->value != NULL && *value == '\0' &&
+        !redis->info.aof_enabled)
+        buf_printf(&setting->warning,
+                   "Without save and appendonly, a stop of all nodes loses the "
+                   "writes since the last dump.");
+    if (strcmp(name, "tls-auth-clients") == 0 &&
+        config_step_matches("?(yes)", value))
+        buf_printf(&setting->warning,
+                   "tls-auth-clients locks out clients without a certificate.");
+    if (strcmp(name, "requirepass") == 0)
+        buf_printf(&setting->warning,
+                   *value != '\0'
+                       ? "New connections of the user default need the new "
+                         "password at once."
+                       : "The user default will need no password.");
+}
+
+static int look(void *context, struct config_setting *setting)
+{
+    struct redis_session *redis = context;
+    const char *name = setting->name;
+    const struct redisReply *reply =
+        REDIS_COMMAND(redis->conn, "CONFIG", "GET", name);
+    char found[CONFIG_NAME_BYTES];
+    struct argv lines = {0};
+
+    if (reply == NULL)
+        return redis_session_fail(redis, "cannot read the settings");
+    setting->known = reply->elements == 2;
+    if (setting->known)
+        buf_printf(&setting->running, "%s", reply->element[1]->str);
+    setting->rereads = config_step_matches("tls-*-file", name);
+    /* It refuses a name that is given twice, unless it has refused it as immutable. Only a start
+     * knows a default. But a restart must not change appendonly (persistence.h). */
+    REDIS_COMMAND(redis->conn, "CONFIG", "SET", name, "", name, "");
+    setting->restarts = *name != '\0' && strcmp(name, "appendonly") != 0 &&
+                        (setting->value == NULL ||
+                         strstr(redis->conn->error, "duplicate") == NULL);
+    if (config_step_matches(AGENTS, name))
+        config_step_refuse_agents(
+            setting, " bind=bind_address port=port unixsocket=socket_name "
+                     "pidfile=pidfile_name ");
+    else
+        buf_printf(&setting->refusal, "%s", find_refusal(name, setting->value));
+    list(redis, &lines);
+    for (size_t i = lines.count; i > 1 && setting->place.len == 0; i -= 2) {
+        name_of(lines.words[i - 1], found);
+        if (strcmp(found, name) == 0)
+            buf_printf(&setting->place, "%s", lines.words[i - 2] + 2);
+    }
+    if (strcmp(name, "requirepass") == 0)
+        judge_password(redis, &lines, setting);
+    if (strcmp(name, "maxclients") == 0 && setting->value != NULL)
+        judge_room(redis, setting);
+    warn(redis, setting);
+    argv_free(&lines);
+    return 0;
+}
+
+struct reading {
+    const char *name;
+    struct buf value;
+};
+
+static void read_directive(void *context, const char *directive,
+                           const char *rest)
+{
+    struct reading *reading = context;
+    char name[CONFIG_NAME_BYTES], word[REDIS_SETTING_BYTES];
+
+    name_of(directive, name);
+    if (strcmp(name, reading->name) != 0)
+        return;
+    if (strcmp(name, "save") != 0)
+        buf_reset(&reading->value);
+    while (redis_config_next_argument(&rest, word, sizeof word)) {
+        if (*word == '\0')
+            buf_reset(&reading->value);
+        buf_printf(&reading->value, "%s ", word);
+    }
+}
+
+/* Whether the server may evict any key with that file, as a cache does. */
+static bool is_cache(const char *path, uid_t uid)
+{
+    struct reading policy = {.name = "maxmemory-policy"};
+    char why[REDIS_CONFIG_WHY_BYTES];
+
+    redis_config_each(path, uid, read_directive, &policy, why);
+    const bool evicts =
+        config_step_matches("allkeys-*", buf_text(&policy.value));
+
+    buf_free(&policy.value);
+    return evicts;
+}
+
+/* After a reset, a default or an included line counts. A standby ignores maxmemory, so trying it there
+ * shows nothing. */
+static int check_data_fit(const struct redis_session *redis, const char *path)
+{
+    const uid_t uid = redis->config.uid;
+    struct redis_config present, wanted;
+    char why[REDIS_CONFIG_WHY_BYTES];
+
+    redis_config_read(redis_paths_config(redis->ocf), uid, &present, why);
+    if (redis_config_read(path, uid, &wanted, why) != 0)
+        return config_step_fail("", why);
+    const uint64_t bytes = redis_config_maxmemory(&wanted),
+                   needed = redis->info.counted_bytes + (1 << 20),
+                   databases =
+                       strtoull(wanted.values[REDIS_SET_DATABASES], NULL, 10);
+
+    if (databases < redis->info.databases)
+        return ORDER_STEP_FAIL("databases would be %ju, which is less than the "
+                               "data use: set at least %ju",
+                               (uintmax_t)databases,
+                               (uintmax_t)redis->info.databases);
+    if (bytes == 0 || bytes >= needed ||
+        bytes == redis_config_maxmemory(&present))
+        return 0;
+    if (is_cache(path, uid))
+        return printf("warning\tmaxmemory is less than the data need, so the "
+                      "primary evicts keys at once.\n") < 0;
+    return ORDER_STEP_FAIL("maxmemory would be %s, so the primary would evict "
+                           "keys or refuse writes: set at least %jumb, or for "
+                           "a cache also maxmemory-policy=allkeys-lru",
+                           wanted.values[REDIS_SET_MAXMEMORY],
+                           (uintmax_t)(needed >> 20) + 1);
+}
+
+static int try_file(void *context, const char *path, const char *lines)
+{
+    const struct redis_session *redis = context;
+    char fault[REDIS_CONFIG_WHY_BYTES];
+
+    (void)lines;
+    if (!redis_accepted_try(redis->ocf, path, redis->database->deadline_ms,
+                            fault))
+        return config_step_fail(NO_START, fault);
+    return redis->conn != NULL ? check_data_fit(redis, path) : 0;
+}
+
+static int foresee(void *context, const char *path, const struct argv *names,
+                   struct argv *values)
+{
+    const struct redis_session *redis = context;
+    char why[REDIS_CONFIG_WHY_BYTES];
+    int rc = 0;
+
+    for (size_t i = 0; rc == 0 && i < names->count; i++) {
+        struct reading reading = {.name = names->words[i]};
+
+        rc = redis_config_each(path, redis->config.uid, read_directive,
+                               &reading, why);
+        argv_add(values, "%s", buf_text(&reading.value));
+        buf_free(&reading.value);
+    }
+    return rc != 0 && ORDER_STEP_FAIL("%s", why);
+}
+
+static void note_applied(const struct ocf *ocf, const char *name)
+{
+    char old[CONFIG_NAME_BYTES];
+
+    settings_note_applied(ocf, name);
+    for (size_t i = 0; i < OLD_NAMES; i++) {
+        if (respell(name, old_names[i][1], old_names[i][0], old))
+            settings_note_applied(ocf, old);
+    }
+}
+
+/* In one command, because a new certificate fits only its own key. Of the resets, only that of
+ * appendonly needs no restart. */
+static int set(void *context, const struct argv *words)
+{
+    struct redis_session *redis = context;
+    struct redis_trial files = {0};
+    char name[CONFIG_NAME_BYTES];
+    struct argv command = {0};
+
+    redis_config_read(redis_paths_config(redis->ocf), redis->config.uid,
+                      &files.config, files.fault);
+    ARGV_ADD(&command, "CONFIG", "SET");
+    for (size_t i = 0; i < words->count; i++) {
+        const char *value = config_step_value_of(words->words[i]);
+
+        name_of(words->words[i], name);
+        ARGV_ADD(&command, name,
+                 value != NULL ? value
+                               : files.config.values[REDIS_SET_APPENDONLY]);
+    }
+    const bool done =
+        redis_conn_ask(redis->conn, (const char *const *)command.words) != NULL;
+
+    for (size_t i = 2; done && i < command.count; i += 2)
+        note_applied(redis->ocf, command.words[i]);
+    argv_free(&command);
+    return !done && config_step_fail("", redis->conn->error);
+}
+
+static int confirm(void *context)
+{
+    const struct redis_session *redis = context;
+    char text[RUN_DIR_NOTE_BYTES], fault[REDIS_CONFIG_WHY_BYTES];
+
+    if (*run_dir_read_note(redis->ocf, REDIS_NOTE_COPY, text) == '\0')
+        return 0;
+    redis_accepted_judge(redis->ocf, false, fault);
+    return config_step_fail(NO_START, *fault != '\0' ? fault : "see its log");
+}
+
+/* It connects as a standby would. With XX, the write is checked as any other, but changes nothing. */
+static void log_in(void *context, const char *const *words)
+{
+    struct redis_session *redis = context;
+    const struct database *database = redis->database;
+    char why[REDIS_WHY_BYTES];
+    struct redis_endpoint own;
+    struct redis_conn *conn = NULL;
+
+    (void)words;
+    if (redis_endpoint_read(redis->conn, &redis->config, &own))
+        conn = redis_conn_open_tcp(
+            database_address(database, database->self), own.port,
+            own.encrypted ? &own.tls : NULL,
+            (struct redis_limits){ocf_now_ms() + CONFIG_LOGIN_MS, 0}, why);
+    else
+        snprintf(why, sizeof why, "%s", redis->conn->error);
+    explicit_bzero(&own, sizeof own);
+    if (conn == NULL) {
+        config_step_report("client", why);
+        return;
+    }
+    conn->renames[0] = &redis->renames;
+    const bool answers = redis_account_log_in(conn, &redis->logins, false) &&
+                         REDIS_COMMAND(conn, "PING");
+
+    config_step_report("client", answers ? "" : conn->error);
+    if (answers)
+        config_step_report(
+            "write",
+            !redis->info.master ||
+                    REDIS_COMMAND(conn, "SET", "hotwarm:none", "", "XX")
+                ? ""
+                : conn->error);
+    redis_conn_close(conn);
+}
+
+static int run(const struct order_call *call)
+{
+    static const struct config_driver driver = {.equals = " ",
+                                                .quote = '"',
+                                                .cumulative = "save",
+                                                .name_of = name_of,
+                                                .locate = locate,
+                                                .connect = connect_server,
+                                                .list = list,
+                                                .look = look,
+                                                .try_file = try_file,
+                                                .foresee = foresee,
+                                                .log_in = log_in,
+                                                .set = set,
+                                                .confirm = confirm};
+
+    return config_step_run(call, &driver);
+}
+
+const struct order_step redis_reconfigure_steps[] = {{"config-*", 2, run}, {0}};

@@ -1,9 +1,0 @@
-/* reconfigure: this driver's part of `hotwarm config`. */
-#ifndef HOTWARM_AGENTS_DATABASE_REDIS_RECONFIGURE_H
-#define HOTWARM_AGENTS_DATABASE_REDIS_RECONFIGURE_H
-
-#include "agents/database/support/config_step.h"
-
-extern const struct order_step redis_reconfigure_steps[];
-
-#endif

@@ -1,0 +1,213 @@
+#include "agents/database/redis/report/describe.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "agents/database/redis/replication/resync.h"
+#include "agents/database/redis/server/paths.h"
+#include "agents/database/redis/session.h"
+#include "agents/database/runtime/budget.h"
+
+/*
+ * These settings are not compared between nodes. They belong to one node or
+ * role, or are set by the agent.
+ */
+static const char *const own_settings[] = {"replicaof",
+                                           "slaveof",
+                                           "masterauth",
+                                           "masteruser",
+                                           "primaryauth",
+                                           "primaryuser",
+                                           "min-replicas-*",
+                                           "min-slaves-*",
+                                           "*-announce-*",
+                                           "bind*",
+                                           "dir",
+                                           "pidfile",
+                                           "logfile",
+                                           "unixsocket",
+                                           "tls-*cert-file",
+                                           "tls-*key-file*",
+                                           "availability-zone",
+                                           NULL};
+
+/*
+ * The settings that hold no secret, besides those whose value is a number or a
+ * flag.
+ */
+static const char *const plain_settings[] = {"*-policy",
+                                             "append*",
+                                             "dbfilename",
+                                             "*file",
+                                             "loglevel",
+                                             "save",
+                                             "syslog-*",
+                                             "notify-keyspace-events",
+                                             "client-output-buffer-limit",
+                                             "enable-*",
+                                             "repl-diskless-load",
+                                             "repl-backlog-size",
+                                             "shutdown-on-*",
+                                             "oom-score-*",
+                                             "tls-protocols",
+                                             "tls-cipher*",
+                                             "tls-auth-clients",
+                                             "acl-pubsub-default",
+                                             "proc-title-*",
+                                             "latency-*",
+                                             "*-behavior",
+                                             "cluster-*-type",
+                                             NULL};
+
+/* Old names of other settings. */
+static const char *const aliases[] = {"*slave*", "*ziplist*", "lua-time-limit",
+                                      NULL};
+
+/* `rest` is the line after the directive's name. */
+static void add_configured(void *settings, const char *name, const char *rest)
+{
+    char word[REDIS_SETTING_BYTES], lower[64];
+    struct buf value = {0};
+
+    snprintf(lower, sizeof lower, "%s", name);
+    for (char *at = lower; *at != '\0'; at++)
+        *at = (char)tolower((unsigned char)*at);
+    while (redis_config_next_argument(&rest, word, sizeof word))
+        buf_printf(&value, "%s%s", value.len > 0 ? " " : "", word);
+    /*
+     * CONFIG REWRITE adds the agent's own settings to the file, and they must
+     * not count as configured.
+     */
+    if (!settings_match(own_settings, lower))
+        settings_add_configured(settings, lower, buf_text(&value));
+    explicit_bzero(word, sizeof word);
+    explicit_bzero(buf_text(&value), value.len);
+    buf_free(&value);
+}
+
+/* The agent changes them for a while. `accounts` are compared with the files one by one. */
+#define PASSING                                                                \
+    "accounts|stop-writes-on-bgsave-error|replica-@(serve-stale-data|read-"    \
+    "only|ignore-*)|shutdown-on-sigterm|"
+
+static void add_account(void *names, const char *directive, const char *rest)
+{
+    char name[REDIS_SETTING_BYTES];
+
+    if (strcasecmp(directive, "user") == 0 &&
+        redis_config_next_argument(&rest, name, sizeof name))
+        buf_printf(names, "%s ", name);
+}
+
+/* Adds those that a start would create, each followed by a blank. False: they are unknown. */
+static bool list_saved_accounts(const struct redis_session *redis,
+                                struct buf *names)
+{
+    const char *file = redis->config.values[REDIS_SET_ACLFILE];
+    char path[REDIS_PATH_BYTES], why[REDIS_CONFIG_WHY_BYTES];
+
+    redis_config_path(&redis->config, file, path, sizeof path);
+    buf_printf(names, " default ");
+    return redis_config_each(*file != '\0' ? path
+                                           : redis_paths_config(redis->ocf),
+                             redis->config.uid, add_account, names, why) == 0;
+}
+
+/* Redis does not replicate them. Their rules are left out: equal ones are listed differently by
+ * each server. */
+static void add_accounts(const struct redis_session *redis,
+                         struct settings *settings)
+{
+    static const char *const own[] = {"hotwarm-agent", "hotwarm-standby-*",
+                                      NULL};
+    const struct redisReply *users = REDIS_COMMAND(redis->conn, "ACL", "USERS");
+    struct buf names = {0}, saved = {0};
+    char word[REDIS_SETTING_BYTES + 2];
+
+    if (users == NULL)
+        return;
+    const bool known = list_saved_accounts(redis, &saved);
+
+    for (size_t i = 0; i < users->elements; i++) {
+        const char *name = users->element[i]->str;
+
+        if (name == NULL || settings_match(own, name))
+            continue;
+        buf_printf(&names, "%s%s", names.len > 0 ? " " : "", name);
+        snprintf(word, sizeof word, " %s ", name);
+        if (known && strstr(buf_text(&saved), word) == NULL)
+            settings_add_unsaved_account(settings, name);
+    }
+    settings_add(settings, "accounts", buf_text(&names), true);
+    buf_free(&names);
+    buf_free(&saved);
+}
+
+static void add_settings(const struct redis_session *redis,
+                         struct settings *settings)
+{
+    const struct redisReply *all =
+        REDIS_COMMAND(redis->conn, "CONFIG", "GET", "*");
+    char why[REDIS_CONFIG_WHY_BYTES];
+
+    if (all == NULL)
+        return;
+    for (size_t i = 0; i + 1 < all->elements; i += 2) {
+        const char *name = all->element[i]->str;
+        const char *value = all->element[i + 1]->str;
+
+        /* The agent derives it at the start from maxmemory, which may have changed since. */
+        if (name != NULL && strcmp(name, "repl-backlog-size") == 0 &&
+            *redis->config.values[REDIS_SET_BACKLOG] == '\0')
+            value = "(derived)";
+        if (name != NULL && value != NULL &&
+            !settings_match(own_settings, name) &&
+            !settings_match(aliases, name))
+            settings_add(settings, name, value,
+                         settings_match(plain_settings, name));
+    }
+    add_accounts(redis, settings);
+    buf_printf(&settings->exempt, PASSING);
+    settings->has_files =
+        redis_config_each(redis_paths_config(redis->ocf), redis->config.uid,
+                          add_configured, settings, why) == 0;
+}
+
+static void add_progress(struct redis_conn *conn, struct details *details)
+{
+    struct redis_info info;
+    char text[80];
+
+    if (!redis_conn_info(conn, &info))
+        return;
+    if (info.sync_total > 0)
+        snprintf(text, sizeof text, "copied %" PRIu64 " of %" PRIu64 " MB",
+                 info.sync_bytes >> 20, info.sync_total >> 20);
+    else
+        snprintf(text, sizeof text, "copied %" PRIu64 " MB",
+                 info.sync_bytes >> 20);
+    details_add(details, "progress", text);
+}
+
+void redis_describe(void *context, struct details *details)
+{
+    struct redis_session *redis = context;
+    char offset[24];
+
+    if (redis->conn == NULL)
+        return;
+    redis->conn->limits = (struct redis_limits){
+        .deadline_ms =
+            budget_within_ms(redis->database, BUDGET_WAIT, DETAILS_WAIT_MS)};
+    snprintf(offset, sizeof offset, "%" PRIu64, redis->info.replid.offset);
+    if (redis->info.syncing)
+        add_progress(redis->conn, details);
+    else
+        details_add(details, "position", offset);
+    if (details->settings != NULL)
+        add_settings(redis, details->settings);
+    redis_resync_watch(redis, details);
+}

@@ -1,0 +1,389 @@
+#include "agents/database/redis/server/accepted.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <libgen.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "agents/common/as_user.h"
+#include "agents/database/redis/server/param.h"
+#include "agents/database/redis/server/paths.h"
+#include "agents/database/runtime/budget.h"
+#include "agents/database/runtime/run_dir.h"
+#include "lib/mem.h"
+#include "lib/textfile.h"
+
+enum {
+    MONITOR_MS = 3000,
+    START_MS = 15000,
+    RETRY_MS = 60000,
+    ACL_MAX = 16 << 20
+};
+
+#define NOTE_TRIAL "config.trial" /* stamp, verdict, time */
+#define NOTE_FAULT "config.fault"
+
+/* --- the copies --- */
+
+/*
+ * Finds a copy through the file in the state directory, because a broken
+ * redis.conf may not tell where the data directory is.
+ */
+static bool find_copy(const struct ocf *ocf, const char *name,
+                      char path[REDIS_PATH_BYTES])
+{
+    const struct redis_state_file file =
+        redis_paths_state_file(ocf, REDIS_STATE_ACCEPTED);
+    char text[2 * REDIS_PATH_BYTES], *dir = text;
+
+    smallfile_read(&file.dir, file.name, text, sizeof text);
+    if (strcmp(strsep(&dir, "\n"), redis_paths_config(ocf)) != 0 || dir == NULL)
+        return false;
+    snprintf(path, REDIS_PATH_BYTES, "%.600s/%s", dir, name);
+    return smallfile_exists(
+        &(struct smallfile_dir){dir, redis_paths_uid(ocf), AS_USER_GROUP},
+        name);
+}
+
+static int update(const struct smallfile_dir *dir, const char *name,
+                  const char *text)
+{
+    const size_t size = strlen(text) + 2;
+    char *old = mem_calloc(1, size);
+    const bool same =
+        smallfile_read(dir, name, old, size) && strcmp(old, text) == 0;
+
+    explicit_bzero(old, size);
+    free(old);
+    return same ? 0 : smallfile_write(dir, name, text);
+}
+
+static int read_acl(const struct redis_config *config, struct textfile *acl)
+{
+    char path[REDIS_PATH_BYTES], why[REDIS_CONFIG_WHY_BYTES];
+    struct as_user user;
+    int rc = as_user_begin(&user, config->uid, AS_USER_GROUP);
+
+    redis_config_path(config, config->values[REDIS_SET_ACLFILE], path,
+                      sizeof path);
+    if (rc == 0 && *path != '\0')
+        rc = textfile_open(path, ACL_MAX, acl, why, sizeof why);
+    as_user_end(&user);
+    return rc;
+}
+
+static void end_trial(struct redis_trial *trial)
+{
+    explicit_bzero(buf_text(&trial->flat), trial->flat.len);
+    buf_free(&trial->flat);
+    explicit_bzero(&trial->config, sizeof trial->config);
+}
+
+/* False: see the trial's `fault`. end_trial follows in either case. */
+static bool begin_trial(const struct ocf *ocf, const char *path,
+                        const char *acl, struct redis_trial *trial)
+{
+    char why[REDIS_CONFIG_WHY_BYTES];
+
+    *trial = (struct redis_trial){.path = path, .acl = acl};
+    const int rc = redis_config_flatten(path, redis_paths_uid(ocf),
+                                        &trial->config, &trial->flat, why);
+
+    redis_config_stamp_file(&trial->config, redis_paths_binary(ocf));
+    if (rc != 0)
+        redis_trial_reject(trial, "include", why);
+    return rc == 0;
+}
+
+static bool is_unchanged(const struct ocf *ocf, const struct redis_trial *trial)
+{
+    struct redis_trial now;
+    const bool same = begin_trial(ocf, trial->path, "", &now) &&
+                      now.config.stamp == trial->config.stamp;
+
+    end_trial(&now);
+    return same;
+}
+
+static void keep(const struct ocf *ocf, struct redis_trial *trial)
+{
+    const struct redis_state_file file =
+        redis_paths_state_file(ocf, REDIS_STATE_ACCEPTED);
+    const struct smallfile_dir data = redis_config_dir(&trial->config);
+    char places[2 * REDIS_PATH_BYTES];
+    struct textfile acl = {0};
+    int rc = *trial->acl == '\0' ? read_acl(&trial->config, &acl) : 0;
+
+    snprintf(places, sizeof places, "%s\n%s", trial->path, data.path);
+    if (rc == 0 && is_unchanged(ocf, trial)) {
+        if (acl.text != NULL)
+            rc = update(&data, REDIS_FILE_ACL, acl.text);
+        if (rc == 0)
+            rc = update(&data, REDIS_FILE_CONF, buf_text(&trial->flat));
+        if (rc == 0)
+            rc = update(&file.dir, file.name, places);
+    }
+    if (rc != 0)
+        ocf_log(ocf, LOG_WARNING, "cannot keep a copy of %s: %s", trial->path,
+                strerror(rc));
+    textfile_free(&acl);
+}
+
+int redis_accepted_read(const struct ocf *ocf, uid_t uid,
+                        struct redis_config *config,
+                        char why[REDIS_CONFIG_WHY_BYTES])
+{
+    char path[REDIS_PATH_BYTES], fault[RUN_DIR_NOTE_BYTES];
+    const int rc = redis_config_read(redis_paths_config(ocf), uid, config, why);
+
+    if ((rc == 0 && *run_dir_read_note(ocf, NOTE_FAULT, fault) == '\0') ||
+        !find_copy(ocf, REDIS_FILE_CONF, path))
+        return rc;
+    return redis_config_read(path, uid, config, why);
+}
+
+/* --- verdicts --- */
+
+static bool can_log(const struct redis_config *config)
+{
+    char path[REDIS_PATH_BYTES];
+    struct as_user user;
+
+    redis_config_path(config, config->values[REDIS_SET_LOGFILE], path,
+                      sizeof path);
+    /*
+     * These paths cannot be tested: /dev/stdout would be the agent's own
+     * output, and not the server's.
+     */
+    if (*path == '\0' || strncmp(path, "/dev/", 5) == 0 ||
+        strncmp(path, "/proc/", 6) == 0)
+        return true;
+    const bool can = as_user_begin(&user, config->uid, AS_USER_GROUP) == 0 &&
+                     (faccessat(AT_FDCWD, path, W_OK, AT_EACCESS) == 0 ||
+                      (errno == ENOENT && faccessat(AT_FDCWD, dirname(path),
+                                                    W_OK, AT_EACCESS) == 0));
+
+    as_user_end(&user);
+    return can;
+}
+
+/*
+ * Finds what prevents a start although the trial has passed, such as a logfile
+ * that the server cannot write.
+ */
+static bool is_refused(const struct ocf *ocf, struct redis_trial *trial)
+{
+    const struct redis_config *config = &trial->config;
+    char why[REDIS_CONFIG_WHY_BYTES];
+    const char *directive = redis_paths_find_refused(ocf, config, why);
+
+    if (directive != NULL)
+        redis_trial_reject(trial, directive, why);
+    else if (!can_log(config))
+        redis_trial_reject(trial, "logfile",
+                           "the server's user cannot write to this logfile");
+    else if (*config->values[REDIS_SET_REQUIREPASS] == '\0' &&
+             !ocf_given(ocf, REDIS_PASSWD_FILE) &&
+             strcasecmp(config->values[REDIS_SET_PROTECTED], "yes") == 0)
+        redis_trial_reject(trial, "protected-mode",
+                           "set requirepass (or protected-mode no), or no "
+                           "other node can connect");
+    return *trial->fault != '\0';
+}
+
+static void note_verdict(const struct ocf *ocf, uint64_t stamp,
+                         enum redis_verdict verdict)
+{
+    run_dir_note(ocf, NOTE_TRIAL, "%" PRIu64 " %d %" PRIu64, stamp,
+                 (int)verdict, ocf_now_ms());
+}
+
+static void note_text(const struct ocf *ocf, const char *name, const char *text)
+{
+    if (*text != '\0')
+        run_dir_note(ocf, name, "%s", text);
+    else
+        run_dir_remove(ocf, name);
+}
+
+/*
+ * If the server ends for an unknown reason, the cause may be outside the files.
+ * They are rejected only if their last accepted copy passes the same trial.
+ */
+static enum redis_verdict run_trial(const struct ocf *ocf,
+                                    struct redis_trial *trial,
+                                    uint64_t until_ms)
+{
+    enum redis_verdict verdict = redis_trial_run(ocf, trial, until_ms);
+    char path[REDIS_PATH_BYTES];
+    struct redis_trial copy;
+
+    if (verdict != REDIS_UNDECIDED || !trial->ended ||
+        !find_copy(ocf, REDIS_FILE_CONF, path))
+        return verdict;
+    if (begin_trial(ocf, path, "", &copy) &&
+        redis_trial_run(ocf, &copy, until_ms) == REDIS_ACCEPTED)
+        verdict =
+            redis_trial_reject(trial, "",
+                               "the server crashes or exits with it: check the "
+                               "last change, such as a new module");
+    end_trial(&copy);
+    return verdict;
+}
+
+/*
+ * Runs a trial only if the files have changed. A verdict other than
+ * REDIS_ACCEPTED also expires after `lasts_ms`, because its cause may be
+ * outside the files.
+ */
+static enum redis_verdict try_once(const struct ocf *ocf,
+                                   struct redis_trial *trial, uint64_t lasts_ms,
+                                   uint64_t wait_ms)
+{
+    char note[RUN_DIR_NOTE_BYTES], *rest;
+    const uint64_t stamp =
+        strtoull(run_dir_read_note(ocf, NOTE_TRIAL, note), &rest, 10);
+    enum redis_verdict verdict = (enum redis_verdict)strtol(rest, &rest, 10);
+
+    if (stamp != trial->config.stamp ||
+        (verdict != REDIS_ACCEPTED &&
+         ocf_now_ms() >= strtoull(rest, NULL, 10) + lasts_ms)) {
+        verdict =
+            run_trial(ocf, trial, budget_soon_ms(ocf, BUDGET_STOP, wait_ms));
+        note_verdict(ocf, trial->config.stamp, verdict);
+    } else if (verdict == REDIS_REJECTED) {
+        run_dir_read_note(ocf, NOTE_FAULT, trial->fault);
+    }
+    return verdict;
+}
+
+/*
+ * The server's verdict comes first. Only the server notices a misspelt
+ * directive, which the agent's own checks would report as a missing one.
+ */
+static enum redis_verdict judge(const struct ocf *ocf,
+                                struct redis_trial *trial, uint64_t lasts_ms,
+                                uint64_t wait_ms)
+{
+    const enum redis_verdict verdict = try_once(ocf, trial, lasts_ms, wait_ms);
+
+    return verdict == REDIS_REJECTED || is_refused(ocf, trial) ? REDIS_REJECTED
+                                                               : verdict;
+}
+
+bool redis_accepted_try(const struct ocf *ocf, const char *path,
+                        uint64_t until_ms, char fault[REDIS_CONFIG_WHY_BYTES])
+{
+    struct redis_trial trial;
+    const bool good =
+        begin_trial(ocf, path, "", &trial) &&
+        redis_trial_run(ocf, &trial, until_ms) == REDIS_ACCEPTED &&
+        !is_refused(ocf, &trial);
+
+    snprintf(fault, REDIS_CONFIG_WHY_BYTES, "%s",
+             *trial.fault != '\0' ? trial.fault : trial.last_line);
+    end_trial(&trial);
+    return good;
+}
+
+enum redis_verdict redis_accepted_judge(const struct ocf *ocf, bool keeps,
+                                        char fault[REDIS_CONFIG_WHY_BYTES])
+{
+    struct redis_trial trial;
+    const enum redis_verdict verdict =
+        begin_trial(ocf, redis_paths_config(ocf), "", &trial)
+            ? judge(ocf, &trial, RETRY_MS, MONITOR_MS)
+            : REDIS_REJECTED;
+
+    if (verdict == REDIS_ACCEPTED && keeps)
+        keep(ocf, &trial);
+    note_text(ocf, NOTE_FAULT, trial.fault);
+    memcpy(fault, trial.fault, sizeof trial.fault);
+    end_trial(&trial);
+    return verdict;
+}
+
+/* --- a start --- */
+
+static bool choose(const struct ocf *ocf, const char *conf, const char *acl,
+                   struct redis_sources *sources)
+{
+    struct redis_trial trial;
+    const bool works =
+        begin_trial(ocf, conf, acl, &trial) &&
+        (*acl == '\0' || *trial.config.values[REDIS_SET_ACLFILE] != '\0') &&
+        redis_paths_dir_error(&trial.config) == 0 &&
+        (strcmp(conf, redis_paths_config(ocf)) != 0 ||
+         !is_refused(ocf, &trial)) &&
+        redis_trial_run(ocf, &trial,
+                        budget_soon_ms(ocf, BUDGET_STOP, START_MS)) ==
+            REDIS_ACCEPTED;
+
+    end_trial(&trial);
+    if (works) {
+        snprintf(sources->conf, sizeof sources->conf, "%s", conf);
+        snprintf(sources->acl, sizeof sources->acl, "%s", acl);
+    }
+    return works;
+}
+
+void redis_accepted_choose(const struct ocf *ocf, struct redis_sources *sources)
+{
+    const char *own = redis_paths_config(ocf);
+    char conf[REDIS_PATH_BYTES], acl[REDIS_PATH_BYTES];
+    struct redis_trial trial;
+    const bool readable = begin_trial(ocf, own, "", &trial);
+    const bool has_acl = find_copy(ocf, REDIS_FILE_ACL, acl);
+
+    *sources = (struct redis_sources){.stamp = trial.config.stamp};
+    snprintf(sources->conf, sizeof sources->conf, "%s", own);
+    if (find_copy(ocf, REDIS_FILE_CONF, conf) &&
+        (!readable || judge(ocf, &trial, 0, START_MS) == REDIS_REJECTED) &&
+        ((has_acl && choose(ocf, own, acl, sources)) ||
+         choose(ocf, conf, "", sources) ||
+         (has_acl && choose(ocf, conf, acl, sources)))) {
+        memcpy(sources->fault, trial.fault, sizeof trial.fault);
+        ocf_log(ocf, LOG_WARNING,
+                "%s; starting with the last accepted configuration",
+                trial.fault);
+    }
+    /*
+     * Only the ACL file has an error, so the server starts with redis.conf
+     * itself. But while there is any fault, the agent reads the copy in its
+     * place, so that copy must be current.
+     */
+    trial.acl = sources->acl;
+    if (*sources->acl != '\0' && strcmp(sources->conf, own) == 0)
+        keep(ocf, &trial);
+    end_trial(&trial);
+}
+
+void redis_accepted_note_start(const struct ocf *ocf,
+                               const struct redis_sources *sources)
+{
+    note_text(ocf, NOTE_FAULT, sources->fault);
+    note_text(ocf, REDIS_NOTE_COPY,
+              *sources->fault == '\0' ? ""
+              : *sources->acl != '\0' ? sources->acl
+                                      : sources->conf);
+}
+
+void redis_accepted_keep(const struct ocf *ocf,
+                         const struct redis_sources *sources)
+{
+    struct redis_trial trial;
+
+    if (*sources->fault != '\0')
+        return;
+    if (begin_trial(ocf, sources->conf, "", &trial) &&
+        trial.config.stamp == sources->stamp) {
+        note_verdict(ocf, sources->stamp, REDIS_ACCEPTED);
+        keep(ocf, &trial);
+    }
+    end_trial(&trial);
+}
