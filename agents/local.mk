@@ -57,7 +57,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/common/instance.c agents/common/instance.h \
 	agents/common/launch.c agents/common/launch.h \
 	agents/common/library.c agents/common/library.h \
-	agents/common/lost_monitor.c agents/common/lost_monitor.h \
+	agents/common/hotwarm_resume.c agents/common/hotwarm_resume.h \
 	agents/common/names.c agents/common/names.h \
 	agents/common/netns.c agents/common/netns.h \
 	agents/common/nodes.c agents/common/nodes.h \
@@ -114,11 +114,11 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/fast/fast.c agents/database/fast/fast.h \
 	agents/database/fast/dismissal.c agents/database/fast/dismissal.h \
 	agents/database/fast/gate.c agents/database/fast/gate.h \
-	agents/database/fast/guard.c agents/database/fast/guard.h \
-	agents/database/fast/guard_ring.c agents/database/fast/guard_ring.h \
+	agents/database/fast/packet_filter.c agents/database/fast/packet_filter.h \
+	agents/database/fast/packet_filter_ring.c agents/database/fast/packet_filter_ring.h \
 	agents/database/fast/netfilter.c agents/database/fast/netfilter.h \
 	agents/database/fast/priority.c agents/database/fast/priority.h \
-	agents/database/fast/resident.c agents/database/fast/resident.h \
+	agents/database/fast/hotwarm_lease.c agents/database/fast/hotwarm_lease.h \
 	agents/database/fast/resident_core.c agents/database/fast/resident_core.h \
 	agents/database/fast/step.c agents/database/fast/step.h \
 	agents/database/node/turn.c agents/database/node/turn.h \
@@ -127,7 +127,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/handback/handback_node.c agents/database/handback/handback_node.h \
 	agents/database/handback/handback_service.c agents/database/handback/handback_service.h \
 	agents/database/handback/handback_driver.h agents/database/handback/handback_order.h \
-	agents/database/pulse/beat.c agents/database/pulse/beat.h \
+	agents/database/pulse/hotwarm_pulse.c agents/database/pulse/hotwarm_pulse.h \
 	agents/database/pulse/disk_probe.c agents/database/pulse/disk_probe.h \
 	agents/database/rules/judgement.c agents/database/rules/judgement.h \
 	agents/database/report/pulse.c agents/database/report/pulse.h \
@@ -155,13 +155,13 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/server/unit.c agents/database/server/unit.h \
 	agents/database/server/unmanaged.c agents/database/server/unmanaged.h \
 	agents/database/routing/http_check.c agents/database/routing/http_check.h \
-	agents/database/actions/http_source.c agents/database/actions/http_source.h \
+	agents/database/actions/hotwarm_check.c agents/database/actions/hotwarm_check.h \
 	agents/database/routing/role_command.c agents/database/routing/role_command.h \
 	agents/database/routing/http_facts.h \
 	agents/database/site/link.c agents/database/site/link.h \
 	agents/database/site/link_hosts.c agents/database/site/link_hosts.h \
 	agents/database/actions/link_answer.c agents/database/actions/link_answer.h \
-	agents/database/actions/link_keeper.c agents/database/actions/link_keeper.h \
+	agents/database/actions/hotwarm_site.c agents/database/actions/hotwarm_site.h \
 	agents/database/site/link_protocol.h \
 	agents/replica/arguments.c agents/replica/arguments.h \
 	agents/replica/departed.c agents/replica/departed.h \

@@ -8,7 +8,7 @@
 #include "agents/agents.h"
 #include "agents/common/accepted.h"
 #include "agents/common/first_monitor.h"
-#include "agents/common/lost_monitor.h"
+#include "agents/common/hotwarm_resume.h"
 #include "agents/common/netns.h"
 #include "agents/common/paths.h"
 #include "agents/common/probe_history.h"
@@ -126,7 +126,7 @@ static int run(const struct ocf_agent *agent, int argc, char **argv)
     if (can_count(&call))
         tally_ended(&call, code, now_us() - began_us);
     netns_return(home);
-    lost_monitor_note(action, code);
+    hotwarm_resume_note(action, code);
     if (strcmp(action, "start") == 0 || strcmp(action, "monitor") == 0 ||
         strcmp(action, "follow") == 0)
         keeper_tend();
@@ -141,8 +141,8 @@ int main(int argc, char **argv)
         return run(agent, argc, argv);
     if (argc == 2 && strcmp(argv[1], KEEPER_NAME) == 0)
         return keeper_main();
-    if (argc == 2 && strcmp(argv[1], LOST_MONITOR_NAME) == 0)
-        return lost_monitor_main();
+    if (argc == 2 && strcmp(argv[1], HOTWARM_RESUME_NAME) == 0)
+        return hotwarm_resume_main();
     agent = argc > 1 ? find(argv[1]) : NULL;
     if (agent != NULL && argc > 2 && strcmp(argv[2], "manual") == 0) {
         ocf_manual(agent, stdout);

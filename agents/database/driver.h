@@ -346,7 +346,7 @@ struct database_kind {
     /* The ports of clients, if `port` may not be the only one; 0: none. May be NULL. */
     void (*client_ports)(void *context, unsigned ports[2]);
 
-    /* Further ports of clients, as words of the filter's scope (fast/guard.h), each followed
+    /* Further ports of clients, as words of the filter's scope (fast/packet_filter.h), each followed
      * by a space. May be NULL. */
     void (*other_ports)(const struct ocf *ocf,
                         char words[DATABASE_PORTS_BYTES]);

@@ -13,7 +13,7 @@ enum {
     PREPARE_STEPS = 200
 };
 
-/* What resident.c, step.c and the kernel are to the core. */
+/* What hotwarm_lease.c, step.c and the kernel are to the core. */
 static struct resident {
     bool runs;
     struct resident_core core;
@@ -134,7 +134,7 @@ static void start_step(struct resident *resident, uint64_t facts)
                                 .wanted = true,
                                 .has_role = resident->has_role,
                                 .backed = (facts & STEP_BACKED) != 0,
-                                .guarded = (facts & STEP_GUARDED) != 0,
+                                .filtered = (facts & STEP_FILTERED) != 0,
                                 .closed = (facts & STEP_CLOSED) != 0,
                                 .vacant = (facts & STEP_VACANT) != 0,
                                 .forbidden = (facts & STEP_UNWANTED) != 0};
@@ -258,7 +258,7 @@ static void give_early_order(const struct machine *node)
         reaches_group(node) ? *record : (struct record){.term = 0};
     if (reaches_group(node) &&
         failover_urgent_order(&failover, record, lease,
-                              lease->guarded && node->stalled, &order))
+                              lease->filtered && node->stalled, &order))
         say(node, (struct step_order){.order = order, .term = record->term});
 }
 
@@ -427,7 +427,7 @@ static bool is_prepared(void *context, bool waits)
          i++)
         model_others();
     if (resident->prepared)
-        resident->lease.guarded = resident->lease.backed = true;
+        resident->lease.filtered = resident->lease.backed = true;
     return resident->prepared;
 }
 

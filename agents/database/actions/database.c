@@ -10,13 +10,13 @@
 #include "agents/common/order_listener.h"
 #include "agents/common/paths.h"
 #include "agents/database/actions/demotion.h"
-#include "agents/database/actions/http_source.h"
+#include "agents/database/actions/hotwarm_check.h"
+#include "agents/database/actions/hotwarm_site.h"
 #include "agents/database/actions/lifecycle.h"
 #include "agents/database/actions/link_answer.h"
-#include "agents/database/actions/link_keeper.h"
 #include "agents/database/fast/fast.h"
 #include "agents/database/fast/gate.h"
-#include "agents/database/fast/resident.h"
+#include "agents/database/fast/hotwarm_lease.h"
 #include "agents/database/fast/step.h"
 #include "agents/database/handback/handback.h"
 #include "agents/database/node/action.h"
@@ -25,7 +25,7 @@
 #include "agents/database/node/role.h"
 #include "agents/database/node/turn.h"
 #include "agents/database/order/order_step.h"
-#include "agents/database/pulse/beat.h"
+#include "agents/database/pulse/hotwarm_pulse.h"
 #include "agents/database/report/outdated.h"
 #include "agents/database/report/pulse.h"
 #include "agents/database/routing/http_check.h"
@@ -61,7 +61,7 @@ static void tend_residents(const struct ocf *ocf, bool changed)
     if (program.state != PROGRAM_STOPPED && action_is_pacemakers()) {
         pulse_tend(ocf);
         http_check_tend(ocf);
-        link_keeper_tend(ocf);
+        hotwarm_site_tend(ocf);
         role_command_tend(ocf);
     }
 }
@@ -360,10 +360,13 @@ const struct ocf_action database_actions[DATABASE_ACTIONS] = {
      .depth = "0"},
     {.name = "validate-all", .timeout_s = 20, .depth = "10"},
     {.name = "resident",
-     .run = resident_run,
+     .run = hotwarm_lease_run,
      .internal = true,
      .timeout_s = 20},
-    {.name = "pulse", .run = beat_run, .internal = true, .timeout_s = 20},
+    {.name = "pulse",
+     .run = hotwarm_pulse_run,
+     .internal = true,
+     .timeout_s = 20},
     {.name = "step", .run = step_run, .internal = true, .timeout_s = 120},
     {.name = "hand-back",
      .run = handback_run,
@@ -382,11 +385,11 @@ const struct ocf_action database_actions[DATABASE_ACTIONS] = {
     {.name = "order", .run = run_order, .internal = true, .timeout_s = 600},
     {.name = "assess", .run = step_assess, .internal = true, .timeout_s = 30},
     {.name = "http-check",
-     .run = http_source_run,
+     .run = hotwarm_check_run,
      .internal = true,
      .timeout_s = 20},
     {.name = "site-link",
-     .run = link_keeper_run,
+     .run = hotwarm_site_run,
      .internal = true,
      .timeout_s = 20},
     {.name = "site-answer",

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "agents/database/fast/guard.h"
+#include "agents/database/fast/packet_filter.h"
 #include "agents/database/param.h"
 #include "agents/database/runtime/process.h"
 #include "agents/database/runtime/run_dir.h"
@@ -38,11 +38,11 @@ void fast_await_assessment(const struct ocf *ocf)
 
 static void remove_filter(const struct ocf *ocf)
 {
-    struct guard guard = {.exists = false};
+    struct packet_filter filter = {.exists = false};
 
-    if (guard_begin(&guard, ocf_instance(ocf))) {
-        guard_remove(&guard);
-        guard_end(&guard);
+    if (packet_filter_begin(&filter, ocf_instance(ocf))) {
+        packet_filter_remove(&filter);
+        packet_filter_end(&filter);
     }
 }
 

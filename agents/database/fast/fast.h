@@ -1,7 +1,7 @@
 /* fast: failover=fast, as Pacemaker's actions see it.
  *
  * WHAT
- *   Each node has a resident process (resident.h). It renews or watches the primary's lease,
+ *   Each node has a resident process (hotwarm_lease.h). It renews or watches the primary's lease,
  *   and on each event starts a step (step.h): an internal action, which runs the same flow as
  *   a monitor (failover.h). docs/reference/fast-failover.md describes the whole.
  *

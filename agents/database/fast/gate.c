@@ -10,7 +10,7 @@
 #include <xxhash.h>
 
 #include "agents/common/followers.h"
-#include "agents/database/fast/guard.h"
+#include "agents/database/fast/packet_filter.h"
 #include "agents/database/runtime/run_dir.h"
 
 #define NOTE "gate"
@@ -20,19 +20,20 @@
  * The gate's table must not be named like the lease's tables, because the
  * manual tells administrators to wait until those are gone.
  */
-static const char *name_table(const struct ocf *ocf, char name[GUARD_WHY_BYTES])
+static const char *name_table(const struct ocf *ocf,
+                              char name[PACKET_FILTER_WHY_BYTES])
 {
-    char resource[GUARD_WHY_BYTES];
+    char resource[PACKET_FILTER_WHY_BYTES];
 
     snprintf(resource, sizeof resource, "gate/%s", ocf_instance(ocf));
-    return guard_table_name(resource, name);
+    return packet_filter_table_name(resource, name);
 }
 
 /* --- the timer --- */
 
 struct timer {
     int socket;
-    char table[GUARD_WHY_BYTES];
+    char table[PACKET_FILTER_WHY_BYTES];
     struct netfilter_object set;
 };
 
@@ -118,7 +119,7 @@ static void add_rules(const char *table, const char *address, unsigned port,
 }
 
 /*
- * The gate's chains run before that of guard_refuse, so a closed gate drops a
+ * The gate's chains run before that of packet_filter_refuse, so a closed gate drops a
  * SYN before it can be refused.
  */
 static void add_table(const char *table, const struct gate_scope *scope,
@@ -143,10 +144,10 @@ static void add_table(const char *table, const struct gate_scope *scope,
 /* `scope` NULL: only removes it. */
 static bool replace_table(const struct ocf *ocf, const struct gate_scope *scope)
 {
-    struct guard guard = {.exists = false};
+    struct packet_filter filter = {.exists = false};
     struct buf commands = {0};
-    char table[GUARD_WHY_BYTES];
-    bool done = guard_begin(&guard, ocf_instance(ocf));
+    char table[PACKET_FILTER_WHY_BYTES];
+    bool done = packet_filter_begin(&filter, ocf_instance(ocf));
 
     if (!done)
         return false;
@@ -157,12 +158,12 @@ static bool replace_table(const struct ocf *ocf, const struct gate_scope *scope)
                table);
     if (scope != NULL)
         add_table(table, scope, &commands);
-    done = guard_run(&guard, &commands);
+    done = packet_filter_run(&filter, &commands);
     if (!done)
         ocf_log(ocf, LOG_INFO,
                 "new connections cannot be made to wait during a move: %s",
-                guard.why);
-    guard_end(&guard);
+                filter.why);
+    packet_filter_end(&filter);
     return done;
 }
 

@@ -9,7 +9,7 @@
  *
  *   The address' keeper passes these SYNs to the next holder (agents/vip/syn_forward.h). A timer in the
  *   kernel ends a closing. The table only drops packets, so it cannot admit what the lease's filter
- *   (guard.h) keeps out. Nothing but the clients' comfort depends on it: without nftables, there is no gate.
+ *   (packet_filter.h) keeps out. Nothing but the clients' comfort depends on it: without nftables, there is no gate.
  *
  * INVARIANTS (tests/ocf/run-dismissal)
  *   The node's own addresses are not affected, so other nodes can tell that the server has ended.

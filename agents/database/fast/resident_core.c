@@ -467,7 +467,7 @@ static void start_step(const struct turn *turn)
         emit(turn, RESIDENT_TEST_FILTER, 0);
     check_expiry(turn);
     core->last_step.facts =
-        core->facts | (filter->enforced ? STEP_GUARDED : 0U) |
+        core->facts | (filter->enforced ? STEP_FILTERED : 0U) |
         (filter->enforced && core->state != RESIDENT_SERVING ? STEP_CLOSED
                                                              : 0U) |
         (core->simulation.managed ? STEP_MANAGED : 0U) |

@@ -1,9 +1,9 @@
-/* resident_core: what the resident process (resident.h) does next, as a pure function.
+/* resident_core: what the resident process (hotwarm_lease.h) does next, as a pure function.
  *
  * WHAT
  *      event --> resident_core_step --> effects, which the caller performs in their order
  *
- *   It makes no system call and reads no clock. resident.c runs it on a node, and
+ *   It makes no system call and reads no clock. hotwarm_lease.c runs it on a node, and
  *   tests/database/residents.c in the model. Some effects are answered by an event; such an
  *   effect is the last of its list, and no other event may come before the answer.
  *

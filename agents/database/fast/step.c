@@ -47,7 +47,7 @@ struct step {
     struct failover_lease lease;
     struct step_order order;
     unsigned facts;
-    const char *guard_trouble;
+    const char *packet_filter_trouble;
     uint64_t others_until_ms, linger_until_ms;
     struct ctl *control;
     bool took_lease, resigned;
@@ -187,7 +187,7 @@ static bool pause_for_others(void *context)
     if (step->others_until_ms == 0)
         step->others_until_ms =
             ocf_now_ms() + OTHERS_MS +
-            ((step->facts & STEP_GUARDED) != 0
+            ((step->facts & STEP_FILTERED) != 0
                  ? (uint64_t)ocf_number(step->action.ocf, DATABASE_LEASE)
                  : 0);
     poll(NULL, 0, PAUSE_MS);
@@ -292,9 +292,9 @@ static bool is_prepared(void *context, bool waits)
     if (waits && !step->has_waited)
         left.tv_nsec = STEP_PREPARE_MS * 1000000L;
     step->has_waited |= waits;
-    if (!step->lease.guarded && sigtimedwait(&signals, NULL, &left) > 0)
-        step->lease.guarded = step->lease.backed = true;
-    return step->lease.guarded;
+    if (!step->lease.filtered && sigtimedwait(&signals, NULL, &left) > 0)
+        step->lease.filtered = step->lease.backed = true;
+    return step->lease.filtered;
 }
 
 static void watch(void *context, uint64_t term)
@@ -311,8 +311,8 @@ static void explain(struct step *step, const struct record *record)
 {
     struct action *action = &step->action;
     const char *why =
-        *step->guard_trouble != '\0'
-            ? step->guard_trouble
+        *step->packet_filter_trouble != '\0'
+            ? step->packet_filter_trouble
             : failover_lease_obstacle(&action->failover, record, &step->lease);
     const char *key = GROUP_KEY(&action->store, RECORD_FALLBACK_KEY, NULL);
     const struct redisReply *reply;
@@ -370,13 +370,15 @@ static void find_scope(struct step *step)
     action_client_ports(&step->action, ports);
     if (kind->other_ports != NULL)
         kind->other_ports(ocf, others);
-    len = snprintf(scope, GUARD_SCOPE_BYTES, "%.0u %.0u %.0u %.0u %s", ports[0],
-                   ports[1], (unsigned)ocf_number(ocf, DATABASE_AGENT_PORT),
+    len = snprintf(scope, PACKET_FILTER_SCOPE_BYTES, "%.0u %.0u %.0u %.0u %s",
+                   ports[0], ports[1],
+                   (unsigned)ocf_number(ocf, DATABASE_AGENT_PORT),
                    (unsigned)ocf_number(ocf, DATABASE_HTTP_PORT), others);
     if (ports[0] == 0 && ports[1] == 0)
-        step->guard_trouble = "the server's port is not known";
-    if (!followers_addresses(ocf, scope + len, GUARD_SCOPE_BYTES - (size_t)len))
-        step->guard_trouble = "too many addresses follow this database";
+        step->packet_filter_trouble = "the server's port is not known";
+    if (!followers_addresses(ocf, scope + len,
+                             PACKET_FILTER_SCOPE_BYTES - (size_t)len))
+        step->packet_filter_trouble = "too many addresses follow this database";
 }
 
 static void begin(struct step *step, struct ocf *ocf)
@@ -389,18 +391,19 @@ static void begin(struct step *step, struct ocf *ocf)
     step->action.database.urgent = true;
     step->facts = (unsigned)strtoul(facts != NULL ? facts : "", &rest, 10);
     step->action.heard_ms = strtoull(rest, &rest, 10);
-    step->guard_trouble = rest + strspn(rest, " ");
+    step->packet_filter_trouble = rest + strspn(rest, " ");
     if (step->action.store.health_lasts_ms < HEALTH_MS)
         step->action.store.health_lasts_ms = HEALTH_MS;
     step->order.wanted = fast_is_wanted(ocf);
     find_scope(step);
     if (!ocf_good(ocf, DATABASE_LEASE))
-        step->guard_trouble = "failover_timeout must be from 200ms to 5s";
+        step->packet_filter_trouble =
+            "failover_timeout must be from 200ms to 5s";
     step->lease = (struct failover_lease){
         .managed = (step->facts & STEP_MANAGED) != 0,
-        .wanted = step->order.wanted && *step->guard_trouble == '\0',
+        .wanted = step->order.wanted && *step->packet_filter_trouble == '\0',
         .backed = (step->facts & STEP_BACKED) != 0,
-        .guarded = (step->facts & STEP_GUARDED) != 0,
+        .filtered = (step->facts & STEP_FILTERED) != 0,
         .closed = (step->facts & STEP_CLOSED) != 0,
         .vacant = (step->facts & STEP_VACANT) != 0,
         .forbidden = (step->facts & STEP_UNWANTED) != 0,
@@ -564,7 +567,7 @@ static bool would_hang(const struct step *step)
 {
     struct pulse_view pulse = pulse_look(step->action.ocf);
 
-    return step->lease.guarded && pulse.unfit && pulse.fault != PULSE_LINK;
+    return step->lease.filtered && pulse.unfit && pulse.fault != PULSE_LINK;
 }
 
 /* Voters that have restarted meanwhile back no lease yet. Only a new step knows that, and suspends it. */
@@ -582,7 +585,7 @@ static void give_urgent_order(struct step *step, const struct record *record)
         return;
     say(&step->order, sizeof step->order);
     if (step->order.order == FAILOVER_IDLE)
-        step->facts &= ~(unsigned)STEP_GUARDED;
+        step->facts &= ~(unsigned)STEP_FILTERED;
 }
 
 int step_run(struct ocf *ocf)

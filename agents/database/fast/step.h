@@ -15,7 +15,7 @@
 
 #include <sys/types.h>
 
-#include "agents/database/fast/guard.h"
+#include "agents/database/fast/packet_filter.h"
 #include "agents/database/flow/failover.h"
 #include "lib/ocf.h"
 
@@ -26,7 +26,7 @@
 enum step_fact {
     STEP_MANAGED = 1, /* these four as in struct failover_lease */
     STEP_BACKED = 2,
-    STEP_GUARDED = 4,
+    STEP_FILTERED = 4,
     STEP_VACANT = 8,
     STEP_LAPSED = 16,   /* the lease has ended, though this node wanted it */
     STEP_UNWANTED = 32, /* a simulation of this term `forbids` a promotion */
@@ -56,7 +56,7 @@ struct step_order {
     uint64_t term, lease_ms;
     uint64_t configured_ms; /* `lease_ms` without false alarms */
     pid_t server;
-    char scope[GUARD_SCOPE_BYTES];
+    char scope[PACKET_FILTER_SCOPE_BYTES];
 };
 
 int step_run(struct ocf *ocf);

@@ -272,12 +272,12 @@ enum failover_order {
 
 /* What the resident process knows at the start of a step. */
 struct failover_lease {
-    bool managed; /* by Pacemaker; else the step leaves the server alone */
-    bool wanted;  /* failover=fast, and the filter works */
-    bool backed;  /* the other voters could back a successor */
-    bool guarded; /* the filter is in place */
-    bool closed;  /* and it admits nobody */
-    bool vacant;  /* as this standby has found just now */
+    bool managed;  /* by Pacemaker; else the step leaves the server alone */
+    bool wanted;   /* failover=fast, and the filter works */
+    bool backed;   /* the other voters could back a successor */
+    bool filtered; /* the filter is in place */
+    bool closed;   /* and it admits nobody */
+    bool vacant;   /* as this standby has found just now */
 
     /* Pacemaker's configuration allows no promotion. It was asked while this node was the primary of this term. */
     bool forbidden;
@@ -297,7 +297,7 @@ struct failover_lease {
     void (*resign)(void *context);
     /* For a successor without a filter: the resident process is to get the lease, and put one in place. */
     void (*prepare)(void *context);
-    /* Whether it has done so; then `guarded` and `backed` are set. `waits`: for a moment. */
+    /* Whether it has done so; then `filtered` and `backed` are set. `waits`: for a moment. */
     bool (*is_prepared)(void *context, bool waits);
     /* Orders FAILOVER_WATCH before the step ends. */
     void (*watch)(void *context, uint64_t term);

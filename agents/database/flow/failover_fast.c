@@ -421,7 +421,7 @@ static enum failover_result go_ahead(struct situation *now)
              !is_report_late(failover, old, &record));
     if (result == FAILOVER_WAITS && !needs_lease)
         decline(failover, &tried);
-    /* The call updates `guarded` and `backed` if the filter has come meanwhile. The step's order depends on them. */
+    /* The call updates `filtered` and `backed` if the filter has come meanwhile. The step's order depends on them. */
     lease->is_prepared(lease->context, false);
     return result;
 }

@@ -80,7 +80,7 @@ enum failover_result failover_lease_settle(struct failover *failover,
     if (!record_is_primary(&record, failover->self) || record.ending)
         return FAILOVER_DONE;
     leased = failover_lease_obstacle(failover, &record, lease) == NULL &&
-             (lease->guarded || record_is_leased(&record));
+             (lease->filtered || record_is_leased(&record));
     if (leased == record_is_leased(&record))
         return FAILOVER_DONE;
     next = record;
@@ -136,7 +136,7 @@ static bool is_order_urgent(const struct failover *failover,
 
     /* A primary with neither has lost its server. */
     if (order == FAILOVER_HOLD)
-        return record_is_leased(record) && (lease->guarded || lease->has_role);
+        return record_is_leased(record) && (lease->filtered || lease->has_role);
     return order == FAILOVER_BARRED ||
            failover_has_handed_over(failover, record);
 }
@@ -153,7 +153,7 @@ bool failover_urgent_order(const struct failover *failover,
         return false;
     /* FAILOVER_IDLE removes the filter, so the rest of this step must not let the record rely on it. */
     if (*order == FAILOVER_IDLE)
-        lease->guarded = lease->backed = false;
+        lease->filtered = lease->backed = false;
     return true;
 }
 
@@ -162,7 +162,7 @@ void failover_lease_prepare(const struct failover *failover,
 {
     const struct failover_lease *lease = failover->mode.step;
 
-    if (!lease->guarded && lacks_only_backing(failover, record, lease))
+    if (!lease->filtered && lacks_only_backing(failover, record, lease))
         lease->prepare(lease->context);
 }
 
@@ -185,7 +185,7 @@ void failover_lease_watch(const struct failover *failover,
 {
     const struct failover_lease *lease = failover->mode.step;
 
-    if (lease != NULL && !lease->guarded && !lease->has_role &&
+    if (lease != NULL && !lease->filtered && !lease->has_role &&
         !record->ending && failover_may_succeed(failover, record, lease))
         lease->watch(lease->context, record->term);
 }

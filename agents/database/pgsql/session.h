@@ -35,15 +35,16 @@ struct pgsql_session {
     bool found;
     bool unready;
     const char *why_unready;
-    bool lacks_primary;   /* driver.allow_rewind */
-    bool holds_copy;      /* driver.hold_copy */
-    bool waited;          /* this action has already waited without success */
-    bool has_slots;       /* it has fetched all that the previous primary had */
-    bool flushed;         /* driver.flush */
-    bool drained;         /* driver.drain has shut the server down */
-    struct guard *logins; /* refuses logins since that shutdown; else NULL */
-    struct buf senders;   /* of pgsql_session_node_senders */
-    uint64_t loaded;      /* changes with each reload; set by upkeep */
+    bool lacks_primary; /* driver.allow_rewind */
+    bool holds_copy;    /* driver.hold_copy */
+    bool waited;        /* this action has already waited without success */
+    bool has_slots;     /* it has fetched all that the previous primary had */
+    bool flushed;       /* driver.flush */
+    bool drained;       /* driver.drain has shut the server down */
+    struct packet_filter
+        *logins;        /* refuses logins since that shutdown; else NULL */
+    struct buf senders; /* of pgsql_session_node_senders */
+    uint64_t loaded;    /* changes with each reload; set by upkeep */
     struct pgsql_conn *conn;
 };
 

@@ -2,7 +2,7 @@
  *
  * WHAT
  *   A node serves if a new client gets an answer, a commit can reach its disks, and the addresses
- *   that follow have a link. The process hotwarm-pulse finds that out (beat.h), in both failover
+ *   that follow have a link. The process hotwarm-pulse finds that out (hotwarm_pulse.h), in both failover
  *   modes. It keeps its judgement in the run directory, and notes a fault in the replica group.
  *
  * INVARIANTS (tests/ocf/run-pulse)

@@ -2,7 +2,7 @@
  *
  * WHAT
  *   Actions note the server's role in the run directory, with its pid. A resident process
- *   (http_source.h) reads that note for each request. Nothing here waits for that process.
+ *   (hotwarm_check.h) reads that note for each request. Nothing here waits for that process.
  *
  * INVARIANTS (tests/ocf/run-routing, tests/cluster/routing)
  *   The role is HTTP_PRIMARY only while the server that was seen writable runs, the node has the

@@ -1,4 +1,4 @@
-/* http_facts: what hotwarm-http asks the process that has started it (http_source.h).
+/* http_facts: what hotwarm-http asks the process that has started it (hotwarm_check.h).
  *
  * WHAT
  *   Its standard input is a SOCK_SEQPACKET socket. For each request it sends one byte, an

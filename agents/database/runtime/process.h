@@ -16,10 +16,10 @@
 #include "agents/common/program.h"
 
 enum process {
-    PROCESS_LEASE, /* resident.h */
-    PROCESS_PULSE, /* beat.h */
-    PROCESS_HTTP,  /* http_source.h */
-    PROCESS_SITE,  /* link_keeper.h */
+    PROCESS_LEASE, /* hotwarm_lease.h */
+    PROCESS_PULSE, /* hotwarm_pulse.h */
+    PROCESS_HTTP,  /* hotwarm_check.h */
+    PROCESS_SITE,  /* hotwarm_site.h */
     PROCESS_ROLE /* role_command.h; it ends after one call, and gets no signal */
 };
 

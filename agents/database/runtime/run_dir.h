@@ -14,7 +14,7 @@
  *   links/NAME        that follower  a link to "INTERFACE/NETNS" of its address (followers_need_link)
  *   callback          fast           the parameters for steps; while a resident process is wanted
  *   gate              gate           a note: what its table covers; while there is one
- *   pulse.1           beat           its judgement; until a stop
+ *   pulse.1           hotwarm_pulse  its judgement; until a stop
  *   pulse.parameters  pulse          a note: what that process was started with; until that changes
  *   pulse.callback    pulse          all parameters; while it is being started
  *   pulse.login       pulse          a note: when an action last logged in; until the next
@@ -49,14 +49,14 @@
  *   http.role         http_check     a note: "PID primary", relay, standby or closed; until a stop
  *   http.wanted       http_check     a note: what hotwarm-check is to run with; until a stop
  *   http.callback     http_check     all parameters; likewise
- *   http.failure      http_source    a note: why the port does not answer; until it does
+ *   http.failure      hotwarm_check    a note: why the port does not answer; until it does
  *   role.wanted       role_command   a note: "TERM ROLE"; while there is a command
  *   role.callback     role_command   all parameters; likewise
  *   role.done         role_command   a note: which call has succeeded; until the next begins
  *   role.failure      role_command   a note: why a call has failed; until one succeeds
- *   site.wanted       link_keeper    a note: what hotwarm-site runs with; until a stop
- *   site.callback     link_keeper    all parameters; likewise
- *   site.failure      link_keeper    a note: why hotwarm-link does not run; until it does
+ *   site.wanted       hotwarm_site    a note: what hotwarm-site runs with; until a stop
+ *   site.callback     hotwarm_site    all parameters; likewise
+ *   site.failure      hotwarm_site    a note: why hotwarm-link does not run; until it does
  *   site.ticket       link_answer    a note: which copy the other site was last sent
  *   site.sock         hotwarm-link   takes questions for the other site; until a stop
  *   format            contact        a note: the newest record that all processes read; until a stop

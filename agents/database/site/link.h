@@ -1,7 +1,7 @@
 /* link: how an action reaches the other site.
  *
  * WHAT
- *   While site_nodes is set, each node runs hotwarm-link (link_keeper.h). All traffic between the
+ *   While site_nodes is set, each node runs hotwarm-link (hotwarm_site.h). All traffic between the
  *   sites passes through it, on site_port:
  *
  *      server --TCP--.                                    .--TCP--> server, or its copy_port

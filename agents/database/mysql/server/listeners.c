@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agents/database/fast/guard.h"
+#include "agents/database/fast/packet_filter.h"
 #include "agents/database/mysql/server/paths.h"
 
 static const char FILE_NAME[] = "listeners";
@@ -32,7 +32,7 @@ int mysql_listeners_note(const struct ocf *ocf, struct mysql_conn *conn,
 
         if (port != 0)
             snprintf(words + len, sizeof words - len, "%s%u ",
-                     reserved ? GUARD_REMOTE : "", port);
+                     reserved ? PACKET_FILTER_REMOTE : "", port);
     }
     return mysql_paths_write(ocf, MYSQL_IN_RUN, FILE_NAME, words);
 }

@@ -1,7 +1,7 @@
 /* listeners: the TCP ports on which the server takes clients, besides `replication_port`.
  *
  * WHAT
- *   The lease must silence them too (fast/guard.h). They are kept in the run directory, because
+ *   The lease must silence them too (fast/packet_filter.h). They are kept in the run directory, because
  *   the filter is also needed while the server does not answer.
  *
  * INVARIANTS (tests/ocf/run-mysql-settings)

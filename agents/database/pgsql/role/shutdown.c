@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agents/database/fast/guard.h"
+#include "agents/database/fast/packet_filter.h"
 #include "agents/database/pgsql/replication/slot_copies.h"
 #include "agents/database/pgsql/replication/slot_list.h"
 #include "agents/database/pgsql/replication/slots.h"
@@ -97,25 +97,26 @@ static bool has_shutdown_checkpoint(const struct pgsql_session *session,
 static void refuse_logins(struct pgsql_session *session)
 {
     unsigned port = (unsigned)ocf_number(session->ocf, PGSQL_PGPORT);
-    struct guard *guard = mem_copy(&(struct guard){0}, sizeof *guard);
+    struct packet_filter *filter =
+        mem_copy(&(struct packet_filter){0}, sizeof *filter);
 
     if (strcmp(ocf_text(session->ocf, PGSQL_PGHOST), "*") == 0 &&
-        guard_begin(guard, ocf_instance(session->ocf))) {
-        if (guard_refuse(guard, port)) {
-            session->logins = guard;
+        packet_filter_begin(filter, ocf_instance(session->ocf))) {
+        if (packet_filter_refuse(filter, port)) {
+            session->logins = filter;
             return;
         }
-        guard_end(guard);
+        packet_filter_end(filter);
     }
-    free(guard);
+    free(filter);
 }
 
 void pgsql_shutdown_admit_logins(struct pgsql_session *session)
 {
     if (session->logins == NULL)
         return;
-    guard_admit(session->logins);
-    guard_end(session->logins);
+    packet_filter_admit(session->logins);
+    packet_filter_end(session->logins);
     free(session->logins);
     session->logins = NULL;
 }

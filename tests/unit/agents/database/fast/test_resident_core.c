@@ -152,7 +152,7 @@ static void begin_serving(struct simulation simulation)
     assert_string_equal(answer(BACKED), "open end");
     filter.enforced = true;
     assert_string_equal(tell(RESIDENT_ON_RENEWED), "step");
-    assert_true(last_value() & STEP_GUARDED);
+    assert_true(last_value() & STEP_FILTERED);
     finish_step(FAILOVER_HOLD);
     assert_int_equal(core.state, RESIDENT_SERVING);
 }

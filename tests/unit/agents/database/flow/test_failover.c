@@ -10,7 +10,7 @@ static struct record record;
 static void a_step_does_not_rely_on_a_filter_that_it_removes(void **state)
 {
     const struct failover failover = {.self = "a"};
-    struct failover_lease lease = {.guarded = true, .backed = true};
+    struct failover_lease lease = {.filtered = true, .backed = true};
 
     (void)state;
     assert_int_equal(record_parse(TERM_2 "ending 1\nnode a 2 closed 1:10\nnode "
@@ -22,13 +22,13 @@ static void a_step_does_not_rely_on_a_filter_that_it_removes(void **state)
     assert_true(
         failover_urgent_order(&failover, &record, &lease, false, &order));
     assert_int_equal(order, FAILOVER_IDLE);
-    assert_false(lease.guarded || lease.backed);
+    assert_false(lease.filtered || lease.backed);
 }
 
 static void a_stall_bars_a_target_but_not_the_primary(void **state)
 {
     const struct failover primary = {.self = "a"}, target = {.self = "b"};
-    struct failover_lease lease = {.guarded = true};
+    struct failover_lease lease = {.filtered = true};
     enum failover_order order = FAILOVER_HOLD;
 
     (void)state;

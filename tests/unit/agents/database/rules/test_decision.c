@@ -884,7 +884,7 @@ static enum failover_order order_for(const char *self)
 {
     const struct failover failover = {.self = self, .policy.acks = 1};
     const struct failover_lease lease = {
-        .managed = true, .wanted = true, .backed = true, .guarded = true};
+        .managed = true, .wanted = true, .backed = true, .filtered = true};
 
     return failover_order(&failover, &record, &lease);
 }

@@ -1,4 +1,4 @@
-/* http_source: the process hotwarm-check, which runs while http_port is set (http_check.h).
+/* hotwarm_check: the process hotwarm-check, which runs while http_port is set (http_check.h).
  *
  * WHAT
  *   It opens the port, passes it to hotwarm-http, and answers that program's questions
@@ -8,12 +8,12 @@
  *   It never asks the server. Only a question about a standby's replication reads the replica
  *   group, at most once a second.
  */
-#ifndef HOTWARM_AGENTS_DATABASE_ACTIONS_HTTP_SOURCE_H
-#define HOTWARM_AGENTS_DATABASE_ACTIONS_HTTP_SOURCE_H
+#ifndef HOTWARM_AGENTS_DATABASE_ACTIONS_HOTWARM_CHECK_H
+#define HOTWARM_AGENTS_DATABASE_ACTIONS_HOTWARM_CHECK_H
 
 #include "lib/ocf.h"
 
 /* The internal action. Returns at once; the process goes on in a session of its own. */
-int http_source_run(struct ocf *ocf);
+int hotwarm_check_run(struct ocf *ocf);
 
 #endif

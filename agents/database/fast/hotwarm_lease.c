@@ -1,4 +1,4 @@
-#include "agents/database/fast/resident.h"
+#include "agents/database/fast/hotwarm_lease.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -49,7 +49,7 @@ struct resident {
     struct resident_core core;
     struct pollfd fds[SOURCES];
     struct ctl *events, *control, *request;
-    struct guard guard;
+    struct packet_filter filter;
     uint64_t wake_ms, reconnect_ms;
     /* Since the last grant that came in time: the wait for nftables, and whether a request has failed. */
     uint64_t filter_ms;
@@ -116,10 +116,10 @@ static pid_t start_job(struct resident *resident, enum source source,
 
 static bool start_step(struct resident *resident, unsigned facts)
 {
-    char variable[GUARD_WHY_BYTES + 64];
+    char variable[PACKET_FILTER_WHY_BYTES + 64];
 
     snprintf(variable, sizeof variable, STEP_FACTS "=%u %" PRIu64 " %s", facts,
-             resident->core.lease.heard_ms, resident->guard.why);
+             resident->core.lease.heard_ms, resident->filter.why);
     resident->step = start_job(resident, STEP, "step", variable);
     return resident->step != 0;
 }
@@ -133,12 +133,12 @@ static void watch_server(struct resident *resident, pid_t pid)
 
 static void explain_transactions(struct resident *resident)
 {
-    if (resident->explained || resident->guard.why_no_ring[0] == '\0')
+    if (resident->explained || resident->filter.why_no_ring[0] == '\0')
         return;
     resident->explained = true;
     ocf_log(resident->ocf, LOG_NOTICE,
             "renewing the filter by nftables transactions for now: %s",
-            resident->guard.why_no_ring);
+            resident->filter.why_no_ring);
 }
 
 /* A lease that keeps lapsing must not push the failovers out of the history. */
@@ -170,12 +170,12 @@ static void note_admission(struct resident *resident, bool admits)
 static void perform(struct resident *resident, struct resident_effect effect,
                     const char *scope, struct resident_event *answer)
 {
-    struct guard *guard = &resident->guard;
+    struct packet_filter *filter = &resident->filter;
     const uint64_t began_ms = ocf_now_ms();
 
     switch (effect.kind) {
     case RESIDENT_ARM_FILTER:
-        answer->armed = guard_arm(guard, effect.value);
+        answer->armed = packet_filter_arm(filter, effect.value);
         resident->filter_ms += ocf_now_ms() - began_ms;
         break;
     case RESIDENT_ASK_LEASE:
@@ -185,7 +185,7 @@ static void perform(struct resident *resident, struct resident_effect effect,
         resident->refused |= !answer->grant.held;
         break;
     case RESIDENT_OPEN_FILTER:
-        guard_open(guard, scope);
+        packet_filter_open(filter, scope);
         resident->filter_ms = ocf_now_ms() - began_ms;
         resident->refused = false;
         explain_transactions(resident);
@@ -195,10 +195,10 @@ static void perform(struct resident *resident, struct resident_effect effect,
         answer->kind = RESIDENT_ON_RENEWED;
         break;
     case RESIDENT_CLOSE_FILTER:
-        guard_close(guard);
+        packet_filter_close(filter);
         break;
     case RESIDENT_RELEASE_LEASE:
-        if (!guard->enforced || guard->why[0] == '\0')
+        if (!filter->enforced || filter->why[0] == '\0')
             step_ask_lease(resident->ocf, &resident->control, 0);
         break;
     case RESIDENT_REMOVE_FILTER:
@@ -207,14 +207,14 @@ static void perform(struct resident *resident, struct resident_effect effect,
          * order waited for a request for the lease to end. That time must not
          * count against them.
          */
-        if (guard->enforced && !resident->served)
+        if (filter->enforced && !resident->served)
             action_save_reopening(resident->ocf, 0);
-        guard_remove(guard);
+        packet_filter_remove(filter);
         note_admission(resident, true);
         break;
     case RESIDENT_TEST_FILTER:
-        if (guard_arm(guard, 1))
-            guard_remove(guard);
+        if (packet_filter_arm(filter, 1))
+            packet_filter_remove(filter);
         break;
     case RESIDENT_READ_RECORD:
         ctl_close(resident->request);
@@ -268,8 +268,8 @@ static void feed(struct resident *resident, struct resident_event event)
         event.now_ms = ocf_now_ms();
         event.unfit =
             event.kind == RESIDENT_ON_TICK && pulse_look(resident->ocf).unfit;
-        event.filter.enforced = resident->guard.enforced;
-        event.filter.works = resident->guard.why[0] == '\0';
+        event.filter.enforced = resident->filter.enforced;
+        event.filter.works = resident->filter.why[0] == '\0';
         resident->served = resident->core.state == RESIDENT_SERVING;
         resident_core_step(&resident->core, &event, &effects);
         resident->wake_ms = effects.wake_ms;
@@ -439,9 +439,9 @@ static void open_sources(struct resident *resident, const sigset_t *signals)
     resident->fds[SIGNALS].fd = signalfd(-1, signals, SFD_CLOEXEC);
     resident->fds[ADDRESSES].fd = followers_watch_addresses(resident->ocf);
     resident->fds[CIB].fd =
-        cib_watch_start(resident->guard.why, sizeof resident->guard.why);
+        cib_watch_start(resident->filter.why, sizeof resident->filter.why);
     if (resident->fds[CIB].fd >= 0)
-        guard_begin(&resident->guard, ocf_instance(resident->ocf));
+        packet_filter_begin(&resident->filter, ocf_instance(resident->ocf));
 }
 
 static void serve(const struct ocf *ocf, const sigset_t *signals)
@@ -461,7 +461,7 @@ static void serve(const struct ocf *ocf, const sigset_t *signals)
     }
 }
 
-int resident_run(struct ocf *ocf)
+int hotwarm_lease_run(struct ocf *ocf)
 {
     sigset_t signals;
     pid_t pid;

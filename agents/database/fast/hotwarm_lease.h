@@ -1,4 +1,4 @@
-/* resident: the process that holds or watches the lease of one database on one node.
+/* hotwarm_lease: the process that holds or watches the lease of one database on one node.
  *
  * WHAT
  *   It carries out the last order of a step (step.h), and starts the next step when the record
@@ -12,12 +12,12 @@
  * INVARIANTS (tests/cluster/fast)
  *   If it is killed or stopped, the lease ends and the filter closes.
  */
-#ifndef HOTWARM_AGENTS_DATABASE_FAST_RESIDENT_H
-#define HOTWARM_AGENTS_DATABASE_FAST_RESIDENT_H
+#ifndef HOTWARM_AGENTS_DATABASE_FAST_HOTWARM_LEASE_H
+#define HOTWARM_AGENTS_DATABASE_FAST_HOTWARM_LEASE_H
 
 #include "lib/ocf.h"
 
 /* The internal action. Returns at once; the process goes on in a session of its own. */
-int resident_run(struct ocf *ocf);
+int hotwarm_lease_run(struct ocf *ocf);
 
 #endif

@@ -1,4 +1,4 @@
-/* beat: the process hotwarm-pulse (pulse.h).
+/* hotwarm_pulse: the process hotwarm-pulse (pulse.h).
  *
  * WHAT
  *   It only keeps time and judges (judgement.h). Whatever may block has a child of its own:
@@ -10,12 +10,12 @@
  *   A server that the agent is starting or ending is not probed. The process ends by itself soon
  *   after hotwarm-program has.
  */
-#ifndef HOTWARM_AGENTS_DATABASE_PULSE_BEAT_H
-#define HOTWARM_AGENTS_DATABASE_PULSE_BEAT_H
+#ifndef HOTWARM_AGENTS_DATABASE_PULSE_HOTWARM_PULSE_H
+#define HOTWARM_AGENTS_DATABASE_PULSE_HOTWARM_PULSE_H
 
 #include "lib/ocf.h"
 
 /* The internal action. It returns when the process holds its lock. */
-int beat_run(struct ocf *ocf);
+int hotwarm_pulse_run(struct ocf *ocf);
 
 #endif

@@ -1,4 +1,4 @@
-#include "agents/database/fast/guard_ring.h"
+#include "agents/database/fast/packet_filter_ring.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -38,20 +38,20 @@ static uint32_t key_of(uint32_t slot, enum element element)
 }
 
 /* The set, and also the chain. */
-static struct netfilter_object object_of(const struct guard_ring *ring,
+static struct netfilter_object object_of(const struct packet_filter_ring *ring,
                                          enum netfilter_family family)
 {
     return (struct netfilter_object){family, ring->table, "ring"};
 }
 
-static bool may_exist(const struct guard_ring *ring,
+static bool may_exist(const struct packet_filter_ring *ring,
                       enum netfilter_family family)
 {
     return netfilter_find_set(ring->netlink, object_of(ring, family)) != ENOENT;
 }
 
-static int find(const struct guard_ring *ring, enum netfilter_family family,
-                enum element element)
+static int find(const struct packet_filter_ring *ring,
+                enum netfilter_family family, enum element element)
 {
     return netfilter_find_element(ring->netlink, object_of(ring, family),
                                   key_of(ring->slot, element));
@@ -59,7 +59,7 @@ static int find(const struct guard_ring *ring, enum netfilter_family family,
 
 /* --- the packets --- */
 
-void guard_ring_end(struct guard_ring *ring)
+void packet_filter_ring_end(struct packet_filter_ring *ring)
 {
     for (unsigned i = 0; ring->has_sockets && i < NETFILTER_FAMILIES; i++) {
         if (ring->sockets[i] >= 0)
@@ -69,7 +69,7 @@ void guard_ring_end(struct guard_ring *ring)
 }
 
 /* The UDP socket is its own peer, so that no other gets a packet that the filter has missed. */
-static bool open_sockets(struct guard_ring *ring)
+static bool open_sockets(struct packet_filter_ring *ring)
 {
     const int type = SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK;
     struct sockaddr_in self = {.sin_family = AF_INET,
@@ -85,12 +85,13 @@ static bool open_sockets(struct guard_ring *ring)
     ring->sockets[NETFILTER_ARP] = arp;
     ring->has_sockets = true;
     if (arp < 0)
-        guard_ring_end(ring);
+        packet_filter_ring_end(ring);
     return arp >= 0;
 }
 
 /* The rules drop the packets, so the results of sending them say nothing. */
-static void send_packets(const struct guard_ring *ring, enum element element)
+static void send_packets(const struct packet_filter_ring *ring,
+                         enum element element)
 {
     const struct sockaddr_ll to = {.sll_family = AF_PACKET,
                                    .sll_protocol = htons(ETHERTYPE_ARP),
@@ -112,7 +113,7 @@ static void send_packets(const struct guard_ring *ring, enum element element)
  * large nftables transaction makes the kernel busy, and would also hold up the
  * transaction that replaces the packet.
  */
-static bool add(const struct guard_ring *ring, enum element element)
+static bool add(const struct packet_filter_ring *ring, enum element element)
 {
     const uint64_t until_ms =
         MAX(ring->armed_ms + MIN(ring->ms / 4, LONGEST_WAIT_MS),
@@ -129,7 +130,7 @@ static bool add(const struct guard_ring *ring, enum element element)
     return true;
 }
 
-bool guard_ring_advance(struct guard_ring *ring)
+bool packet_filter_ring_advance(struct packet_filter_ring *ring)
 {
     ring->slot = (ring->slot + 1) % SLOTS;
     for (unsigned family = 0; family < NETFILTER_FAMILIES; family++) {
@@ -140,21 +141,22 @@ bool guard_ring_advance(struct guard_ring *ring)
     return true;
 }
 
-bool guard_ring_arm(struct guard_ring *ring)
+bool packet_filter_ring_arm(struct packet_filter_ring *ring)
 {
     ring->armed_ms = ocf_now_ms();
     return add(ring, TIMER);
 }
 
-bool guard_ring_grant(const struct guard_ring *ring)
+bool packet_filter_ring_grant(const struct packet_filter_ring *ring)
 {
     return add(ring, GRANT);
 }
 
 /* --- the rules --- */
 
-void guard_ring_add_chains(const struct guard_ring *ring,
-                           enum netfilter_family family, struct buf *commands)
+void packet_filter_ring_add_chains(const struct packet_filter_ring *ring,
+                                   enum netfilter_family family,
+                                   struct buf *commands)
 {
     buf_printf(commands,
                "add chain %1$s %2$s ring\n"
@@ -164,7 +166,7 @@ void guard_ring_add_chains(const struct guard_ring *ring,
                PACKETS[family].match);
 }
 
-static void add_rules(const struct guard_ring *ring,
+static void add_rules(const struct packet_filter_ring *ring,
                       enum netfilter_family family, struct buf *commands)
 {
     const char *name = netfilter_family_name(family), *table = ring->table;
@@ -191,8 +193,8 @@ static void add_rules(const struct guard_ring *ring,
                    name, table, key_of(slot, TIMER), key_of(slot, GRANT));
 }
 
-bool guard_ring_create(struct guard_ring *ring, uint64_t ms,
-                       struct buf *commands)
+bool packet_filter_ring_create(struct packet_filter_ring *ring, uint64_t ms,
+                               struct buf *commands)
 {
     if ((!ring->has_sockets && !open_sockets(ring)) ||
         getrandom(&ring->token, sizeof ring->token, GRND_NONBLOCK) < 0)
@@ -204,8 +206,8 @@ bool guard_ring_create(struct guard_ring *ring, uint64_t ms,
     return true;
 }
 
-void guard_ring_revoke(const struct guard_ring *ring,
-                       struct netfilter_batch *batch)
+void packet_filter_ring_revoke(const struct packet_filter_ring *ring,
+                               struct netfilter_batch *batch)
 {
     for (unsigned family = 0; family < NETFILTER_FAMILIES; family++) {
         if (may_exist(ring, family))

@@ -1,4 +1,4 @@
-#include "agents/database/pulse/beat.h"
+#include "agents/database/pulse/hotwarm_pulse.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -408,7 +408,7 @@ static void serve(struct ocf *ocf, int ready)
     }
 }
 
-int beat_run(struct ocf *ocf)
+int hotwarm_pulse_run(struct ocf *ocf)
 {
     int ends[2];
     char byte;

@@ -1,4 +1,4 @@
-#include "agents/database/actions/link_keeper.h"
+#include "agents/database/actions/hotwarm_site.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -50,7 +50,7 @@ static bool note_wanted(const struct ocf *ocf)
                         process_identify(ocf, PROCESS_SITE, secret, identity));
 }
 
-void link_keeper_tend(const struct ocf *ocf)
+void hotwarm_site_tend(const struct ocf *ocf)
 {
     const uint64_t until_ms = ocf_now_ms() + START_MS;
     char note[RUN_DIR_NOTE_BYTES];
@@ -250,7 +250,7 @@ static void serve(struct ocf *ocf)
     }
 }
 
-int link_keeper_run(struct ocf *ocf)
+int hotwarm_site_run(struct ocf *ocf)
 {
     if (fork() != 0)
         return OCF_SUCCESS;

@@ -1,5 +1,5 @@
 /* In a network namespace of its own, with the real kernel. Skipped without root. */
-#include "agents/database/fast/guard.h"
+#include "agents/database/fast/packet_filter.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -27,7 +27,7 @@ enum { LONG_MS = 600000, LEASE_MS = 400, SHORT_MS = 20, TRIES = 3000 };
 #define UNGUARDED "192.0.2.21"
 #define SCOPE "5432  " GUARDED " fd00::20 "
 
-static struct guard guard;
+static struct packet_filter filter;
 static int announcements;
 
 /* The filter refuses a packet of this host at once. */
@@ -53,20 +53,20 @@ static void await_silence(void)
 
 static void renew(uint64_t ms)
 {
-    assert_true(guard_arm(&guard, ms));
-    assert_true(guard_open(&guard, SCOPE));
+    assert_true(packet_filter_arm(&filter, ms));
+    assert_true(packet_filter_open(&filter, SCOPE));
 }
 
 static void the_kernel_ends_the_lease(void **state)
 {
     (void)state;
-    assert_true(guard_arm(&guard, LONG_MS));
+    assert_true(packet_filter_arm(&filter, LONG_MS));
     assert_true(passes(GUARDED));
-    assert_true(guard_open(&guard, SCOPE));
+    assert_true(packet_filter_open(&filter, SCOPE));
     assert_true(passes(GUARDED));
-    assert_true(guard_arm(&guard, SHORT_MS));
+    assert_true(packet_filter_arm(&filter, SHORT_MS));
     assert_true(passes(GUARDED));
-    assert_true(guard_open(&guard, SCOPE));
+    assert_true(packet_filter_open(&filter, SCOPE));
     renew(SHORT_MS);
     await_silence();
     assert_true(passes("127.0.0.1"));
@@ -75,25 +75,25 @@ static void the_kernel_ends_the_lease(void **state)
 static void a_timer_admits_nobody_until_it_is_granted(void **state)
 {
     (void)state;
-    assert_true(guard_arm(&guard, LONG_MS));
+    assert_true(packet_filter_arm(&filter, LONG_MS));
     assert_false(passes(GUARDED));
-    assert_true(guard_open(&guard, SCOPE));
+    assert_true(packet_filter_open(&filter, SCOPE));
     assert_true(passes(GUARDED));
 }
 
 static void removed_tables_return_closed(void **state)
 {
-    struct guard other = {.exists = false};
+    struct packet_filter other = {.exists = false};
 
     (void)state;
-    assert_true(guard_begin(&other, "my:db"));
+    assert_true(packet_filter_begin(&other, "my:db"));
     assert_true(other.enforced);
-    guard_remove(&other);
-    guard_end(&other);
+    packet_filter_remove(&other);
+    packet_filter_end(&other);
     assert_true(passes(GUARDED));
-    assert_true(guard_arm(&guard, LONG_MS));
+    assert_true(packet_filter_arm(&filter, LONG_MS));
     assert_false(passes(GUARDED));
-    guard_remove(&guard);
+    packet_filter_remove(&filter);
     assert_true(passes(GUARDED));
 }
 
@@ -101,30 +101,32 @@ static void closing_ends_both_timers(void **state)
 {
     (void)state;
     for (int i = 0; i < 2; i++)
-        assert_true(guard_arm(&guard, LONG_MS) && guard_open(&guard, SCOPE));
+        assert_true(packet_filter_arm(&filter, LONG_MS) &&
+                    packet_filter_open(&filter, SCOPE));
     assert_true(passes(GUARDED));
-    assert_true(guard_close(&guard));
+    assert_true(packet_filter_close(&filter));
     assert_false(passes(GUARDED));
-    assert_true(guard_arm(&guard, LONG_MS));
+    assert_true(packet_filter_arm(&filter, LONG_MS));
     assert_false(passes(GUARDED));
-    assert_true(guard_open(&guard, SCOPE));
+    assert_true(packet_filter_open(&filter, SCOPE));
     assert_true(passes(GUARDED));
-    guard_remove(&guard);
+    packet_filter_remove(&filter);
 }
 
 static void tables_of_a_saved_ruleset_are_removed(void **state)
 {
-    struct guard other = {.exists = false};
+    struct packet_filter other = {.exists = false};
 
     (void)state;
-    assert_true(guard_begin(&other, "my:db"));
-    assert_true(guard_arm(&other, LONG_MS) && guard_open(&other, SCOPE));
-    guard_end(&other);
-    assert_false(guard.exists);
-    guard_remove(&guard);
-    assert_true(guard_begin(&other, "my:db"));
+    assert_true(packet_filter_begin(&other, "my:db"));
+    assert_true(packet_filter_arm(&other, LONG_MS) &&
+                packet_filter_open(&other, SCOPE));
+    packet_filter_end(&other);
+    assert_false(filter.exists);
+    packet_filter_remove(&filter);
+    assert_true(packet_filter_begin(&other, "my:db"));
     assert_false(other.exists);
-    guard_end(&other);
+    packet_filter_end(&other);
 }
 
 /* --- the ring --- */
@@ -239,14 +241,14 @@ static void a_late_grant_admits_nobody(void **state)
     (void)state;
     reach_ring(LEASE_MS);
     await_closed();
-    assert_true(guard_arm(&guard, LEASE_MS));
+    assert_true(packet_filter_arm(&filter, LEASE_MS));
     assert_true(is_closed());
     poll(NULL, 0, LEASE_MS + SHORT_MS);
-    assert_true(guard_open(&guard, SCOPE));
+    assert_true(packet_filter_open(&filter, SCOPE));
     assert_false(passes(GUARDED));
     /* Nor with the next timer of its slot. */
     for (int i = 0; i < 14; i++) {
-        assert_true(guard_arm(&guard, LEASE_MS));
+        assert_true(packet_filter_arm(&filter, LEASE_MS));
         assert_false(passes(GUARDED));
     }
     assert_true(is_closed());
@@ -257,31 +259,32 @@ static void no_change_of_timers_leaves_a_gap(void **state)
     (void)state;
     reach_ring(LONG_MS);
     for (unsigned i = 0; i < 30; i++) {
-        assert_true(guard_arm(&guard, LONG_MS + i / 20));
+        assert_true(packet_filter_arm(&filter, LONG_MS + i / 20));
         assert_true(passes(GUARDED));
-        assert_true(guard_open(&guard, i % 7 == 0 ? GUARDED : SCOPE));
+        assert_true(packet_filter_open(&filter, i % 7 == 0 ? GUARDED : SCOPE));
         assert_true(is_open());
     }
 }
 
 static void a_closed_ring_needs_a_new_lease(void **state)
 {
-    struct guard other = {.exists = false};
+    struct packet_filter other = {.exists = false};
 
     (void)state;
     reach_ring(LONG_MS);
-    assert_true(guard_begin(&other, "my:db"));
-    assert_true(guard_close(&other));
+    assert_true(packet_filter_begin(&other, "my:db"));
+    assert_true(packet_filter_close(&other));
     renew(LONG_MS);
     assert_true(is_open());
     reach_ring(LONG_MS);
-    assert_true(guard_close(&other));
+    assert_true(packet_filter_close(&other));
     assert_true(is_closed());
-    assert_true(guard_arm(&other, SHORT_MS) && guard_open(&other, SCOPE));
+    assert_true(packet_filter_arm(&other, SHORT_MS) &&
+                packet_filter_open(&other, SCOPE));
     await_closed();
-    guard_remove(&other);
-    guard_end(&other);
-    assert_true(guard_arm(&guard, LONG_MS));
+    packet_filter_remove(&other);
+    packet_filter_end(&other);
+    assert_true(packet_filter_arm(&filter, LONG_MS));
     assert_true(is_closed());
 }
 
@@ -316,10 +319,10 @@ static void an_old_ring_is_replaced_at_once(void **state)
     (void)state;
     reach_ring(LONG_MS + 1);
     reach_ring(LONG_MS);
-    assert_in_range(guard.until_retry, 90, 99);
-    guard.until_retry = 0;
+    assert_in_range(filter.until_retry, 90, 99);
+    filter.until_retry = 0;
     lose_packet();
-    assert_in_range(guard.until_ring, 2, 4);
+    assert_in_range(filter.until_ring, 2, 4);
     reach_ring(LONG_MS);
 }
 
@@ -330,10 +333,10 @@ static void flushed_rules_return(void **state)
     (void)state;
     reach_ring(LONG_MS);
     netfilter_flush_chain(&batch, (struct netfilter_object){
-                                      NETFILTER_INET, guard.table, "output"});
-    assert_int_equal(netfilter_commit(guard.socket, &batch), 0);
+                                      NETFILTER_INET, filter.table, "output"});
+    assert_int_equal(netfilter_commit(filter.socket, &batch), 0);
     renew(LONG_MS);
-    assert_true(guard_close(&guard));
+    assert_true(packet_filter_close(&filter));
     assert_true(is_closed());
 }
 
@@ -353,7 +356,7 @@ static void late_packets_do_not_reach_the_next_ring(void **state)
         send_arp(fd, &packets[i]);
     assert_true(is_closed());
     close(fd);
-    guard_remove(&guard);
+    packet_filter_remove(&filter);
 }
 
 /* --- a server that shuts down --- */
@@ -376,7 +379,7 @@ static void logins_are_refused_only_while_the_process_lives(void **state)
                              .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     int server = socket(AF_INET, SOCK_STREAM, 0),
         client = socket(AF_INET, SOCK_STREAM, 0);
-    struct guard other = {.exists = false};
+    struct packet_filter other = {.exists = false};
     int accepted, status;
     char byte;
 
@@ -385,14 +388,15 @@ static void logins_are_refused_only_while_the_process_lives(void **state)
     assert_int_equal(listen(server, 16), 0);
     assert_int_equal(connect(client, (struct sockaddr *)&to, sizeof to), 0);
     accepted = accept(server, NULL, NULL);
-    assert_true(guard_refuse(&guard, 5433));
+    assert_true(packet_filter_refuse(&filter, 5433));
     assert_false(connects(&to));
     assert_int_equal(write(client, "x", 1), 1);
     assert_int_equal(read(accepted, &byte, 1), 1);
-    guard_admit(&guard);
+    packet_filter_admit(&filter);
     assert_true(connects(&to));
     if (fork() == 0) {
-        if (guard_begin(&other, "my:db") && guard_refuse(&other, 5433))
+        if (packet_filter_begin(&other, "my:db") &&
+            packet_filter_refuse(&other, 5433))
             raise(SIGKILL);
         _exit(0);
     }
@@ -449,8 +453,8 @@ int main(void)
 
     if (unshare(CLONE_NEWNET) != 0)
         return 77;
-    if (!prepare() || !guard_begin(&guard, "my:db")) {
-        fprintf(stderr, "cannot begin: %s\n", guard.why);
+    if (!prepare() || !packet_filter_begin(&filter, "my:db")) {
+        fprintf(stderr, "cannot begin: %s\n", filter.why);
         return EXIT_FAILURE;
     }
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-#include "agents/common/lost_monitor.h"
+#include "agents/common/hotwarm_resume.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -180,7 +180,7 @@ static void watch(const struct monitor *monitor, int marker)
         (void)!read(changes, events, sizeof events);
 }
 
-int lost_monitor_main(void)
+int hotwarm_resume_main(void)
 {
     struct monitor monitor = {.interval_ms = 0};
     int marker = identify(&monitor)
@@ -188,7 +188,7 @@ int lost_monitor_main(void)
                      : -1;
 
     if (marker >= 0 && flock(marker, LOCK_EX | LOCK_NB) == 0 &&
-        launch_become_daemon(LOST_MONITOR_NAME))
+        launch_become_daemon(HOTWARM_RESUME_NAME))
         watch(&monitor, marker);
     _exit(EXIT_SUCCESS);
 }
@@ -231,10 +231,10 @@ static void touch_marker(const struct monitor *monitor, int code)
     bool watched = flock(marker, LOCK_EX | LOCK_NB) != 0;
     close(marker);
     if (!watched)
-        launch_self(LOST_MONITOR_NAME);
+        launch_self(HOTWARM_RESUME_NAME);
 }
 
-void lost_monitor_note(const char *action, int code)
+void hotwarm_resume_note(const char *action, int code)
 {
     struct monitor monitor = {.interval_ms = 0};
 

@@ -1,4 +1,4 @@
-#include "agents/database/fast/guard.h"
+#include "agents/database/fast/packet_filter.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>
@@ -45,21 +45,21 @@ enum {
     GRANTS_BEFORE_RETRY = 100
 };
 
-bool guard_run(struct guard *guard, struct buf *commands)
+bool packet_filter_run(struct packet_filter *filter, struct buf *commands)
 {
     const char *error;
     int rc;
 
     buf_u8(commands, 0);
-    rc = library.nft_run_cmd_from_buffer(guard->nft,
+    rc = library.nft_run_cmd_from_buffer(filter->nft,
                                          (const char *)commands->data);
     buf_free(commands);
-    library.nft_ctx_get_output_buffer(guard->nft);
-    error = library.nft_ctx_get_error_buffer(guard->nft);
+    library.nft_ctx_get_output_buffer(filter->nft);
+    error = library.nft_ctx_get_error_buffer(filter->nft);
     if (rc == 0)
-        guard->why[0] = '\0';
+        filter->why[0] = '\0';
     else
-        snprintf(guard->why, sizeof guard->why, "nftables: %.*s",
+        snprintf(filter->why, sizeof filter->why, "nftables: %.*s",
                  (int)strcspn(error, "\n"), error);
     return rc == 0;
 }
@@ -68,22 +68,23 @@ bool guard_run(struct guard *guard, struct buf *commands)
  * Whether the filter's tables have their rules, also if another process has
  * made them.
  */
-static bool has_rules(struct guard *guard)
+static bool has_rules(struct packet_filter *filter)
 {
     struct buf commands = {0};
-    char why[GUARD_WHY_BYTES];
+    char why[PACKET_FILTER_WHY_BYTES];
     bool found;
 
-    memcpy(why, guard->why, sizeof why);
-    buf_printf(&commands, "list chain inet %s input", guard->table);
-    found = guard_run(guard, &commands);
-    memcpy(guard->why, why, sizeof why);
+    memcpy(why, filter->why, sizeof why);
+    buf_printf(&commands, "list chain inet %s input", filter->table);
+    found = packet_filter_run(filter, &commands);
+    memcpy(filter->why, why, sizeof why);
     return found;
 }
 
-const char *guard_table_name(const char *resource, char name[GUARD_WHY_BYTES])
+const char *packet_filter_table_name(const char *resource,
+                                     char name[PACKET_FILTER_WHY_BYTES])
 {
-    snprintf(name, GUARD_WHY_BYTES, "hotwarm_%s", resource);
+    snprintf(name, PACKET_FILTER_WHY_BYTES, "hotwarm_%s", resource);
     for (char *at = name; *at != '\0'; at++) {
         if (!isalnum((unsigned char)*at) && strchr("_.-", *at) == NULL)
             *at = '/';
@@ -91,44 +92,45 @@ const char *guard_table_name(const char *resource, char name[GUARD_WHY_BYTES])
     return name;
 }
 
-bool guard_begin(struct guard *guard, const char *resource)
+bool packet_filter_begin(struct packet_filter *filter, const char *resource)
 {
     static const struct library_function functions[] = {
         NFT(LIBRARY_FUNCTION){0}};
 
     if (library_open("libnftables.so.1", "package nftables", functions,
-                     guard->why, sizeof guard->why) == NULL)
+                     filter->why, sizeof filter->why) == NULL)
         return false;
     /*
      * Try a netlink socket first: libnftables would end the process if it could
      * not open one.
      */
-    guard->socket =
+    filter->socket =
         socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_NETFILTER);
-    if (guard->socket < 0) {
-        snprintf(guard->why, sizeof guard->why,
+    if (filter->socket < 0) {
+        snprintf(filter->why, sizeof filter->why,
                  "this kernel has no nftables: %s", strerror(errno));
         return false;
     }
-    guard->nft = library.nft_ctx_new(0);
-    if (guard->nft == NULL || library.nft_ctx_buffer_output(guard->nft) != 0 ||
-        library.nft_ctx_buffer_error(guard->nft) != 0)
+    filter->nft = library.nft_ctx_new(0);
+    if (filter->nft == NULL ||
+        library.nft_ctx_buffer_output(filter->nft) != 0 ||
+        library.nft_ctx_buffer_error(filter->nft) != 0)
         abort();
-    guard_table_name(resource, guard->table);
-    guard->ring =
-        (struct guard_ring){.netlink = guard->socket, .table = guard->table};
-    guard->until_ring = GRANTS_BEFORE_RING;
-    guard->exists = guard->enforced = has_rules(guard);
-    guard->why[0] = '\0';
+    packet_filter_table_name(resource, filter->table);
+    filter->ring = (struct packet_filter_ring){.netlink = filter->socket,
+                                               .table = filter->table};
+    filter->until_ring = GRANTS_BEFORE_RING;
+    filter->exists = filter->enforced = has_rules(filter);
+    filter->why[0] = '\0';
     return true;
 }
 
 /* --- the tables --- */
 
-static void add_tables(const struct guard *guard, struct buf *commands)
+static void add_tables(const struct packet_filter *filter, struct buf *commands)
 {
     for (unsigned i = 0; i < NETFILTER_FAMILIES; i++) {
-        const char *family = netfilter_family_name(i), *table = guard->table;
+        const char *family = netfilter_family_name(i), *table = filter->table;
 
         buf_printf(commands, "add table %s %s\n", family, table);
         for (unsigned timer = 0; timer < TIMERS; timer++)
@@ -145,10 +147,10 @@ static void add_tables(const struct guard *guard, struct buf *commands)
  * So a release that knows no ring still closes the filter when it flushes those
  * sets.
  */
-static void add_chains(const struct guard *guard, enum netfilter_family which,
-                       struct buf *commands)
+static void add_chains(const struct packet_filter *filter,
+                       enum netfilter_family which, struct buf *commands)
 {
-    const char *family = netfilter_family_name(which), *table = guard->table;
+    const char *family = netfilter_family_name(which), *table = filter->table;
 
     buf_printf(
         commands,
@@ -159,7 +161,7 @@ static void add_chains(const struct guard *guard, enum netfilter_family which,
         "flush chain %1$s %2$s input\n"
         "flush chain %1$s %2$s output\n",
         family, table);
-    guard_ring_add_chains(&guard->ring, which, commands);
+    packet_filter_ring_add_chains(&filter->ring, which, commands);
     for (unsigned timer = 0; timer < TIMERS; timer++)
         buf_printf(commands,
                    "add rule %s %s lease meta mark & 0 @granted%u jump ring\n",
@@ -182,15 +184,15 @@ static void add_jumps(const char *family, const char *table, const char *in,
                family, table, in, out, value);
 }
 
-static void add_rules(const struct guard *guard, const char *scope,
+static void add_rules(const struct packet_filter *filter, const char *scope,
                       struct buf *commands)
 {
-    char words[GUARD_SCOPE_BYTES], port[6], *rest = words;
-    const char *table = guard->table, *word;
+    char words[PACKET_FILTER_SCOPE_BYTES], port[6], *rest = words;
+    const char *table = filter->table, *word;
     struct in6_addr address;
 
     for (unsigned i = 0; i < NETFILTER_FAMILIES; i++)
-        add_chains(guard, i, commands);
+        add_chains(filter, i, commands);
     snprintf(words, sizeof words, "%s", scope);
     while ((word = strsep(&rest, " ")) != NULL) {
         if (inet_pton(AF_INET, word, &address) == 1) {
@@ -207,7 +209,7 @@ static void add_rules(const struct guard *guard, const char *scope,
             add_jumps("inet", table, "ip6 daddr", "ip6 saddr", word, commands);
         } else if (*word != '\0' && word[strspn(word, "0123456789")] == '\0') {
             add_jumps("inet", table, "tcp dport", "tcp sport", word, commands);
-        } else if (sscanf(word, GUARD_REMOTE "%5[0-9]", port) == 1) {
+        } else if (sscanf(word, PACKET_FILTER_REMOTE "%5[0-9]", port) == 1) {
             add_jumps("inet", table, "iif != lo tcp dport",
                       "oif != lo tcp sport", port, commands);
         }
@@ -220,126 +222,127 @@ static const char LOST[] = "a UDP or ARP packet on lo was lost or late";
 static const char *const TIMER[TIMERS] = {"timer0", "timer1"};
 static const char *const GRANTED[TIMERS] = {"granted0", "granted1"};
 
-static void flush_sets(const struct guard *guard, struct netfilter_batch *batch,
-                       const char *name)
+static void flush_sets(const struct packet_filter *filter,
+                       struct netfilter_batch *batch, const char *name)
 {
     for (unsigned i = 0; i < NETFILTER_FAMILIES; i++)
         netfilter_flush_set(batch,
-                            (struct netfilter_object){i, guard->table, name});
+                            (struct netfilter_object){i, filter->table, name});
 }
 
-static void fill_sets(const struct guard *guard, struct netfilter_batch *batch,
-                      const char *name, uint64_t ms)
+static void fill_sets(const struct packet_filter *filter,
+                      struct netfilter_batch *batch, const char *name,
+                      uint64_t ms)
 {
     for (unsigned i = 0; i < NETFILTER_FAMILIES; i++)
         netfilter_add_zero(
-            batch, (struct netfilter_object){i, guard->table, name}, ms);
+            batch, (struct netfilter_object){i, filter->table, name}, ms);
 }
 
-static bool commit(struct guard *guard, struct netfilter_batch *batch)
+static bool commit(struct packet_filter *filter, struct netfilter_batch *batch)
 {
-    int error = netfilter_commit(guard->socket, batch);
+    int error = netfilter_commit(filter->socket, batch);
 
-    guard->why[0] = '\0';
+    filter->why[0] = '\0';
     if (error != 0)
-        snprintf(guard->why, sizeof guard->why, "nftables: %s",
+        snprintf(filter->why, sizeof filter->why, "nftables: %s",
                  strerror(error));
     return error == 0;
 }
 
-static bool start_timer(struct guard *guard)
+static bool start_timer(struct packet_filter *filter)
 {
     struct netfilter_batch batch = {.len = 0};
 
-    flush_sets(guard, &batch, GRANTED[guard->timer]);
-    flush_sets(guard, &batch, TIMER[guard->timer]);
-    fill_sets(guard, &batch, TIMER[guard->timer], guard->ms);
-    return commit(guard, &batch);
+    flush_sets(filter, &batch, GRANTED[filter->timer]);
+    flush_sets(filter, &batch, TIMER[filter->timer]);
+    fill_sets(filter, &batch, TIMER[filter->timer], filter->ms);
+    return commit(filter, &batch);
 }
 
-static bool grant_timer(struct guard *guard)
+static bool grant_timer(struct packet_filter *filter)
 {
     struct netfilter_batch batch = {.len = 0};
 
-    fill_sets(guard, &batch, GRANTED[guard->timer], 0);
-    guard_ring_revoke(&guard->ring, &batch);
-    if (!commit(guard, &batch))
+    fill_sets(filter, &batch, GRANTED[filter->timer], 0);
+    packet_filter_ring_revoke(&filter->ring, &batch);
+    if (!commit(filter, &batch))
         return false;
-    guard->timer = (guard->timer + 1) % TIMERS;
+    filter->timer = (filter->timer + 1) % TIMERS;
     return true;
 }
 
-static void do_without_ring(struct guard *guard, const char *why)
+static void do_without_ring(struct packet_filter *filter, const char *why)
 {
-    snprintf(guard->why_no_ring, sizeof guard->why_no_ring, "%s", why);
-    guard->until_ring = MAX(guard->until_retry, GRANTS_BEFORE_RING);
-    guard->why[0] = '\0';
+    snprintf(filter->why_no_ring, sizeof filter->why_no_ring, "%s", why);
+    filter->until_ring = MAX(filter->until_retry, GRANTS_BEFORE_RING);
+    filter->why[0] = '\0';
 }
 
-static void create_ring(struct guard *guard)
+static void create_ring(struct packet_filter *filter)
 {
     struct buf commands = {0};
 
-    guard->until_retry = GRANTS_BEFORE_RETRY;
-    if (!guard_ring_create(&guard->ring, guard->ms, &commands))
-        do_without_ring(guard, "no UDP and packet sockets on lo");
-    else if (!guard_run(guard, &commands))
-        do_without_ring(guard, guard->why);
+    filter->until_retry = GRANTS_BEFORE_RETRY;
+    if (!packet_filter_ring_create(&filter->ring, filter->ms, &commands))
+        do_without_ring(filter, "no UDP and packet sockets on lo");
+    else if (!packet_filter_run(filter, &commands))
+        do_without_ring(filter, filter->why);
 }
 
 /* False if somebody has closed the filter, or has removed its tables. */
-static bool has_last_grant(const struct guard *guard)
+static bool has_last_grant(const struct packet_filter *filter)
 {
-    const char *name = GRANTED[(guard->timer + 1) % TIMERS];
+    const char *name = GRANTED[(filter->timer + 1) % TIMERS];
 
     for (unsigned i = 0; i < NETFILTER_FAMILIES; i++) {
-        const struct netfilter_object set = {i, guard->table, name};
+        const struct netfilter_object set = {i, filter->table, name};
 
-        if (netfilter_find_element(guard->socket, set, 0) != 0)
+        if (netfilter_find_element(filter->socket, set, 0) != 0)
             return false;
     }
     return true;
 }
 
-bool guard_arm(struct guard *guard, uint64_t ms)
+bool packet_filter_arm(struct packet_filter *filter, uint64_t ms)
 {
     struct buf commands = {0};
 
-    if (guard->nft == NULL)
+    if (filter->nft == NULL)
         return false;
-    if (ms != guard->ms ||
-        (guard->until_ring == 0 &&
-         !(has_last_grant(guard) && guard_ring_advance(&guard->ring))))
-        guard->until_ring = GRANTS_BEFORE_RING;
-    guard->ms = ms;
-    guard->why[0] = '\0';
-    if (guard->until_ring == 0 ? guard_ring_arm(&guard->ring)
-                               : guard->exists && start_timer(guard))
+    if (ms != filter->ms || (filter->until_ring == 0 &&
+                             !(has_last_grant(filter) &&
+                               packet_filter_ring_advance(&filter->ring))))
+        filter->until_ring = GRANTS_BEFORE_RING;
+    filter->ms = ms;
+    filter->why[0] = '\0';
+    if (filter->until_ring == 0 ? packet_filter_ring_arm(&filter->ring)
+                                : filter->exists && start_timer(filter))
         return true;
-    if (guard->until_ring == 0)
-        do_without_ring(guard, LOST);
+    if (filter->until_ring == 0)
+        do_without_ring(filter, LOST);
     /*
      * The timer could not be started. Somebody may have removed the tables or
      * their rules, so create them again.
      */
-    add_tables(guard, &commands);
-    if (guard->scope[0] != '\0')
-        add_rules(guard, guard->scope, &commands);
-    guard->exists = guard_run(guard, &commands);
-    return guard->exists && start_timer(guard);
+    add_tables(filter, &commands);
+    if (filter->scope[0] != '\0')
+        add_rules(filter, filter->scope, &commands);
+    filter->exists = packet_filter_run(filter, &commands);
+    return filter->exists && start_timer(filter);
 }
 
-static bool set_scope(struct guard *guard, const char *scope)
+static bool set_scope(struct packet_filter *filter, const char *scope)
 {
     struct buf commands = {0};
 
-    if (strcmp(scope, guard->scope) == 0)
+    if (strcmp(scope, filter->scope) == 0)
         return true;
-    add_rules(guard, scope, &commands);
-    if (!guard_run(guard, &commands))
+    add_rules(filter, scope, &commands);
+    if (!packet_filter_run(filter, &commands))
         return false;
-    snprintf(guard->scope, sizeof guard->scope, "%s", scope);
-    guard->enforced = true;
+    snprintf(filter->scope, sizeof filter->scope, "%s", scope);
+    filter->enforced = true;
     return true;
 }
 
@@ -347,51 +350,51 @@ static bool set_scope(struct guard *guard, const char *scope)
  * If the packet with the ring's grant is lost, the filter stays open: the
  * previous timer lasts until the next renewal, which uses a transaction.
  */
-bool guard_open(struct guard *guard, const char *scope)
+bool packet_filter_open(struct packet_filter *filter, const char *scope)
 {
-    if (guard->until_ring == 0) {
-        if (!guard_ring_grant(&guard->ring))
-            do_without_ring(guard, LOST);
-        else if (guard->until_retry > 0)
-            guard->until_retry--;
-        return set_scope(guard, scope);
+    if (filter->until_ring == 0) {
+        if (!packet_filter_ring_grant(&filter->ring))
+            do_without_ring(filter, LOST);
+        else if (filter->until_retry > 0)
+            filter->until_retry--;
+        return set_scope(filter, scope);
     }
-    if (!grant_timer(guard) || !set_scope(guard, scope))
+    if (!grant_timer(filter) || !set_scope(filter, scope))
         return false;
-    if (--guard->until_ring == 0)
-        create_ring(guard);
+    if (--filter->until_ring == 0)
+        create_ring(filter);
     return true;
 }
 
-bool guard_close(struct guard *guard)
+bool packet_filter_close(struct packet_filter *filter)
 {
     struct netfilter_batch batch = {.len = 0};
 
-    guard->until_ring = GRANTS_BEFORE_RING;
+    filter->until_ring = GRANTS_BEFORE_RING;
     for (unsigned i = 0; i < TIMERS; i++)
-        flush_sets(guard, &batch, GRANTED[i]);
-    return !guard->exists || commit(guard, &batch);
+        flush_sets(filter, &batch, GRANTED[i]);
+    return !filter->exists || commit(filter, &batch);
 }
 
-void guard_remove(struct guard *guard)
+void packet_filter_remove(struct packet_filter *filter)
 {
     struct buf commands = {0};
 
-    if (!guard->exists && !guard->enforced &&
-        (guard->nft == NULL || !has_rules(guard)))
+    if (!filter->exists && !filter->enforced &&
+        (filter->nft == NULL || !has_rules(filter)))
         return;
     for (unsigned i = 0; i < NETFILTER_FAMILIES; i++)
         buf_printf(&commands, "add table %1$s %2$s\ndelete table %1$s %2$s\n",
-                   netfilter_family_name(i), guard->table);
-    if (!guard_run(guard, &commands))
+                   netfilter_family_name(i), filter->table);
+    if (!packet_filter_run(filter, &commands))
         return;
-    guard->exists = guard->enforced = false;
-    guard->scope[0] = '\0';
+    filter->exists = filter->enforced = false;
+    filter->scope[0] = '\0';
 }
 
 /* --- a server that shuts down --- */
 
-bool guard_refuse(struct guard *guard, unsigned port)
+bool packet_filter_refuse(struct packet_filter *filter, unsigned port)
 {
     struct buf commands = {0};
 
@@ -401,22 +404,22 @@ bool guard_refuse(struct guard *guard, unsigned port)
                "priority -5; }\n"
                "add rule inet %1$s/logins input tcp dport %2$u tcp flags & "
                "(syn | ack) == syn reject with tcp reset\n",
-               guard->table, port);
-    return guard_run(guard, &commands);
+               filter->table, port);
+    return packet_filter_run(filter, &commands);
 }
 
-void guard_admit(struct guard *guard)
+void packet_filter_admit(struct packet_filter *filter)
 {
     struct buf commands = {0};
 
-    buf_printf(&commands, "delete table inet %s/logins", guard->table);
-    guard_run(guard, &commands);
+    buf_printf(&commands, "delete table inet %s/logins", filter->table);
+    packet_filter_run(filter, &commands);
 }
 
-void guard_end(struct guard *guard)
+void packet_filter_end(struct packet_filter *filter)
 {
-    library.nft_ctx_free(guard->nft);
-    guard_ring_end(&guard->ring);
-    close(guard->socket);
-    guard->nft = NULL;
+    library.nft_ctx_free(filter->nft);
+    packet_filter_ring_end(&filter->ring);
+    close(filter->socket);
+    filter->nft = NULL;
 }

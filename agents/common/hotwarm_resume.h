@@ -1,4 +1,4 @@
-/* lost_monitor: helps Pacemaker when it loses track of a recurring monitor that was degraded or has failed.
+/* hotwarm_resume: helps Pacemaker when it loses track of a recurring monitor that was degraded or has failed.
  *
  * WHAT
  *   Maintenance mode cancels the monitors. A degraded result stays in the history as the last
@@ -21,16 +21,16 @@
  * INVARIANTS (tests/cluster/one-primary, the soak's failed-cancel and degraded-cancel)
  *   Nothing is refreshed during maintenance. No action waits for the process.
  */
-#ifndef HOTWARM_AGENTS_COMMON_LOST_MONITOR_H
-#define HOTWARM_AGENTS_COMMON_LOST_MONITOR_H
+#ifndef HOTWARM_AGENTS_COMMON_HOTWARM_RESUME_H
+#define HOTWARM_AGENTS_COMMON_HOTWARM_RESUME_H
 
-/* With this argument, the agents' binary calls lost_monitor_main. */
-#define LOST_MONITOR_NAME "hotwarm-resume"
+/* With this argument, the agents' binary calls hotwarm_resume_main. */
+#define HOTWARM_RESUME_NAME "hotwarm-resume"
 
 /* After each action, with the code that Pacemaker is given. */
-void lost_monitor_note(const char *action, int code);
+void hotwarm_resume_note(const char *action, int code);
 
 /* With the environment of a recurring monitor. */
-int lost_monitor_main(void);
+int hotwarm_resume_main(void);
 
 #endif

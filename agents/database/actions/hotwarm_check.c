@@ -1,4 +1,4 @@
-#include "agents/database/actions/http_source.h"
+#include "agents/database/actions/hotwarm_check.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -276,7 +276,7 @@ static void serve(const struct ocf *ocf, const char *self)
     }
 }
 
-int http_source_run(struct ocf *ocf)
+int hotwarm_check_run(struct ocf *ocf)
 {
     const char *self = getenv("OCF_RESKEY_CRM_meta_on_node");
 

@@ -1,4 +1,4 @@
-/* guard_ring: timers of the packet filter that are started and granted without a transaction.
+/* packet_filter_ring: timers of the packet filter that are started and granted without a transaction.
  *
  * WHAT
  *   Each nftables transaction writes audit records, makes every running `nft` read the ruleset
@@ -10,7 +10,7 @@
  *   The set has slots, which take turns. A slot has two elements, its timer and its grant. Each
  *   expires one lease after it was added, and is never extended. A slot admits while it has both.
  *
- * INVARIANTS (tests/unit/agents/database/fast/test_guard.c)
+ * INVARIANTS (tests/unit/agents/database/fast/test_packet_filter.c)
  *   The kernel may lose a packet, or handle it at any later time. Therefore:
  *   - A timer is sent only to an empty slot, and a call succeeds only when it has seen the element.
  *   - After a failure, the caller sends nothing more to this ring. What arrives late is then a timer
@@ -20,17 +20,17 @@
  *   with which a process can answer ARP requests anyway.
  *
  * OWNERSHIP
- *   struct guard_ring is the caller's. It begins zeroed, but for `netlink` and `table`.
+ *   struct packet_filter_ring is the caller's. It begins zeroed, but for `netlink` and `table`.
  */
-#ifndef HOTWARM_AGENTS_DATABASE_FAST_GUARD_RING_H
-#define HOTWARM_AGENTS_DATABASE_FAST_GUARD_RING_H
+#ifndef HOTWARM_AGENTS_DATABASE_FAST_PACKET_FILTER_RING_H
+#define HOTWARM_AGENTS_DATABASE_FAST_PACKET_FILTER_RING_H
 
 #include <stdbool.h>
 
 #include "agents/database/fast/netfilter.h"
 #include "lib/buf.h"
 
-struct guard_ring {
+struct packet_filter_ring {
     int netlink;
     const char *table;
     bool has_sockets;
@@ -41,25 +41,26 @@ struct guard_ring {
 
 /* Appends the commands that create both chains of a table, and lead the packets to `renew`. The
  * table has the chains `input` and `output`. The caller jumps to `ring`. */
-void guard_ring_add_chains(const struct guard_ring *ring,
-                           enum netfilter_family family, struct buf *commands);
+void packet_filter_ring_add_chains(const struct packet_filter_ring *ring,
+                                   enum netfilter_family family,
+                                   struct buf *commands);
 
 /* Appends the commands that replace any ring by an empty one, whose timers run for `ms`.
  * False, with nothing appended: this process cannot send the packets. */
-bool guard_ring_create(struct guard_ring *ring, uint64_t ms,
-                       struct buf *commands);
+bool packet_filter_ring_create(struct packet_filter_ring *ring, uint64_t ms,
+                               struct buf *commands);
 
 /* Adds the changes after which the ring, also that of another process, admits nothing. */
-void guard_ring_revoke(const struct guard_ring *ring,
-                       struct netfilter_batch *batch);
+void packet_filter_ring_revoke(const struct packet_filter_ring *ring,
+                               struct netfilter_batch *batch);
 
 /* Moves to the next slot. False if that is not empty. */
-bool guard_ring_advance(struct guard_ring *ring);
+bool packet_filter_ring_advance(struct packet_filter_ring *ring);
 
 /* They wait until the next renewal is due, and each for at least a sixteenth of the lease. */
-bool guard_ring_arm(struct guard_ring *ring);
-bool guard_ring_grant(const struct guard_ring *ring);
+bool packet_filter_ring_arm(struct packet_filter_ring *ring);
+bool packet_filter_ring_grant(const struct packet_filter_ring *ring);
 
-void guard_ring_end(struct guard_ring *ring);
+void packet_filter_ring_end(struct packet_filter_ring *ring);
 
 #endif
