@@ -289,7 +289,13 @@ static void take_failure(json_t *cluster, xmlNode *failure)
         lines_has_word("190 191", attribute(failure, "exitcode"));
     json_t *list = tree_list(resource, degraded ? "degraded" : "failures");
     take_whole(list, failure);
-    unescape(json_array_get(list, json_array_size(list) - 1), "exitreason");
+    json_t *item = json_array_get(list, json_array_size(list) - 1);
+    unescape(item, "exitreason");
+    /* A server's error may end with a full stop, and the tool's sentences add their own. */
+    const char *reason = tree_get_text(item, "exitreason");
+    const size_t len = strlen(reason);
+    if (len > 1 && reason[len - 1] == '.' && reason[len - 2] != '.')
+        tree_text(item, "exitreason", "%.*s", (int)len - 1, reason);
 }
 
 static void take_status(json_t *cluster, xmlNode *root)
