@@ -1,7 +1,6 @@
 /* hotwarm backup setup: checks the repository on all nodes, and turns on the archive and the timer. */
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "tools/backup/backup.h"
 #include "tools/commands/confirm.h"
@@ -121,9 +120,7 @@ static int apply(struct backup *backup, const struct plan *plan)
 {
     struct order *order = &backup->order;
 
-    /* A script is warned, and goes on. */
-    if (plan->deletes && isatty(STDIN_FILENO) && report_is_text() &&
-        !confirm_name(order->call, "resource", order->name))
+    if (plan->deletes && !confirm_on_terminal(order->call, order->name))
         return COMMAND_UNSAFE;
     if (BACKUP_STEP(backup, backup->primary, "backup-create"))
         return COMMAND_FAILED;
