@@ -122,11 +122,12 @@ static int check_line(struct backup *backup, const struct action *action)
                               "letters, digits and -_.+@:; set any other in "
                               "/etc/pgbackrest.conf. restore and test also "
                               "take a name from there, such as repo2");
-    if (stanza != NULL && (strlen(stanza) > STANZA_BYTES ||
-                           fnmatch("+([-A-Za-z0-9_.])", stanza, FNM_EXTMATCH)))
+    if (stanza != NULL &&
+        (strlen(stanza) > STANZA_BYTES ||
+         fnmatch("[A-Za-z0-9_]*([-A-Za-z0-9_.])", stanza, FNM_EXTMATCH)))
         return report_failure(COMMAND_USAGE,
                               "--stanza is '%s', but must have 1 to %d "
-                              "letters, digits or -_.",
+                              "letters, digits or -_. and not begin with - or .",
                               stanza, STANZA_BYTES);
     return COMMAND_GOOD;
 }
