@@ -456,6 +456,12 @@ int backup_restore(struct backup *backup)
         code = run_step(backup, "backup-plan", NULL);
     if (code != COMMAND_GOOD)
         return code;
+    if (!swapped && repository != NULL && *repository != '/' &&
+        strcmp(backup_answer(backup, "repository"), repository) != 0)
+        return report_failure(COMMAND_UNSAFE,
+                              "%s has an older hotwarm, which cannot restore "
+                              "from %s; upgrade it, or choose another --node",
+                              node, repository);
     if (!swapped)
         text_plain("%s restores the backup %s, and replays the archive to %s.",
                    node, tree_get_text(backup->result, "label"),

@@ -52,13 +52,21 @@ static int make_plan(struct backup *backup, struct plan *plan)
 {
     struct order *order = &backup->order;
     const char *const *given = backup->given;
-    char every[32];
+    char every[32], stanza[BACKUP_TEXT_BYTES];
 
     if (BACKUP_STEP(backup, backup->primary, "backup-commands",
                     given[BACKUP_REPOSITORY] != NULL ? given[BACKUP_REPOSITORY]
                                                      : "",
                     given[BACKUP_STANZA]) != COMMAND_GOOD)
         return COMMAND_UNSAFE;
+    snprintf(stanza, sizeof stanza, "--stanza=%s ",
+             given[BACKUP_STANZA] != NULL ? given[BACKUP_STANZA] : "");
+    if (given[BACKUP_STANZA] != NULL &&
+        strstr(backup_answer(backup, "archive"), stanza) == NULL)
+        return report_failure(COMMAND_UNSAFE,
+                              "%s has an older hotwarm, which does not take "
+                              "--stanza; upgrade it first",
+                              backup->primary);
     snprintf(plan->archive, sizeof plan->archive, "archive_command=%s",
              backup_answer(backup, "archive"));
     choose(order, plan, "restore_command", backup_answer(backup, "restore"),
