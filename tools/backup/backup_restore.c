@@ -3,7 +3,7 @@
  *      restore --> stop all --> swap --> start all --> adopt --> a new backup
  *                  '--------- an unfinished order ---------'
  *
- * Its notes: node, target, and after the swap kept and author, which identifies the restored data. */
+ * Its notes: node, target, stanza, and after the swap kept and author, which identifies the restored data. */
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -283,6 +283,12 @@ static int check_again(struct backup *backup, const char *node)
     return code;
 }
 
+static const char *given_text(const struct backup *backup,
+                              enum backup_option option)
+{
+    return backup->given[option] != NULL ? backup->given[option] : "";
+}
+
 static int swap(struct backup *backup, const char *node)
 {
     struct order *order = &backup->order;
@@ -299,6 +305,7 @@ static int swap(struct backup *backup, const char *node)
                order->name, order->name);
     if (order_note(order, "author", "") || order_note(order, "node", node) ||
         order_note(order, "target", backup->target) ||
+        order_note(order, "stanza", given_text(backup, BACKUP_STANZA)) ||
         order_begin_as_typed(order) || stop_all(order))
         return COMMAND_FAILED;
     code = BACKUP_STEP(backup, node, "backup-replace", backup->target, source);
@@ -440,7 +447,9 @@ int backup_restore(struct backup *backup)
     const bool swapped =
         replaces && *order_noted(order, "author") != '\0' &&
         strcmp(order_noted(order, "node"), node) == 0 &&
-        strcmp(order_noted(order, "target"), backup->target) == 0;
+        strcmp(order_noted(order, "target"), backup->target) == 0 &&
+        strcmp(order_noted(order, "stanza"),
+               given_text(backup, BACKUP_STANZA)) == 0;
 
     tree_string(backup->result, "target", backup->target);
     add_option(order, "stanza", backup->given[BACKUP_STANZA]);
