@@ -89,9 +89,11 @@ int config_change_find_nodes(struct config_change *change)
              count < cluster_instances(order->cluster, order->resource))
         code = report_failure(COMMAND_UNSAFE,
                               "the server on %s does not run, and would keep "
-                              "the old settings; see hotwarm explain %s %s, or "
-                              "add --running-only to hotwarm config",
-                              missed, order->name, missed);
+                              "the old settings; see hotwarm explain %s %s%s",
+                              missed, order->name, missed,
+                              strcmp(order->call->command->name, "config") == 0
+                                  ? ", or add --running-only to hotwarm config"
+                                  : "");
     group_free(&group);
     return code;
 }
