@@ -125,10 +125,11 @@ static int check_line(struct backup *backup, const struct action *action)
     if (stanza != NULL &&
         (strlen(stanza) > STANZA_BYTES ||
          fnmatch("[A-Za-z0-9_]*([-A-Za-z0-9_.])", stanza, FNM_EXTMATCH)))
-        return report_failure(COMMAND_USAGE,
-                              "--stanza is '%s', but must have 1 to %d "
-                              "letters, digits or -_. and not begin with - or .",
-                              stanza, STANZA_BYTES);
+        return report_failure(
+            COMMAND_USAGE,
+            "--stanza is '%s', but must have 1 to %d "
+            "letters, digits or -_. and not begin with - or .",
+            stanza, STANZA_BYTES);
     return COMMAND_GOOD;
 }
 
