@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agents/database/flow/keys.h"
+#include "agents/database/pgsql/slot_list.h"
 #include "agents/database/rules/node_list.h"
 #include "lib/buf.h"
 #include "tools/commands/confirm.h"
@@ -714,6 +715,22 @@ static int go_forward(struct upgrade *upgrade)
 
 /* ---- --back and --finish ---- */
 
+/* Whether that reason is from the node that ran pg_upgrade, which alone keeps no old data. A slot that was
+ * invalidated, or that another primary lacked, has had a consumer since the upgrade. */
+static bool is_lost_by_upgrade(const struct upgrade *upgrade,
+                               const char *reason)
+{
+    static const char missing[] = PGSQL_SLOT_LIST_MISSING " on ";
+
+    TREE_EACH (answer, upgrade->answers, "nodes") {
+        if (tree_is(answer, "kept", "") &&
+            strncmp(reason, missing, strlen(missing)) == 0 &&
+            tree_is(answer, "node", reason + strlen(missing)))
+            return true;
+    }
+    return false;
+}
+
 /* The old data have the slots as they were at the upgrade. A consumer that has had a slot since then is
  * ahead of it, and would skip commits. Any other can go on, and the primary reports those that it lacks. */
 static int return_to(struct upgrade *upgrade, const json_t *source,
@@ -728,6 +745,10 @@ static int return_to(struct upgrade *upgrade, const json_t *source,
         cluster_is_stopped(now, cluster_resource(now, upgrade->name), primary);
 
     json_decref(now);
+    /* A consumer may have created its slot while the question waited. */
+    if (!lost_slots_read_present(resource, run_dir, present))
+        return report_failure(COMMAND_UNDECIDED,
+                              "the replica group does not answer");
     json_object_foreach (present, name, value) {
         if (!lost_slots_add(resource, run_dir, name,
                             "used with the version that was given up"))
@@ -744,7 +765,8 @@ static int return_to(struct upgrade *upgrade, const json_t *source,
     json_t *lost = read_slots(upgrade, true);
 
     json_object_foreach (lost, name, value) {
-        if (!tree_has(present, name))
+        if (!tree_has(present, name) &&
+            is_lost_by_upgrade(upgrade, json_string_value(value)))
             lost_slots_expect(resource, run_dir, name, node);
     }
     json_decref(lost);

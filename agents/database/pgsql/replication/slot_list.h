@@ -35,6 +35,9 @@
     "slot_name ~ '^hotwarm_(.*_n[0-9a-f]{8}|anchor_[0-9]+|keeper)$'"
 #define PGSQL_SLOT_OF_USER "NOT temporary AND NOT " PGSQL_SLOT_OF_AGENT
 
+/* A reason, before " on NODE". hotwarm upgrade --back knows it. */
+#define PGSQL_SLOT_LIST_MISSING "missing after the promotion"
+
 enum pgsql_slot_list_role {
     PGSQL_SLOT_LIST_PRIMARY,
     PGSQL_SLOT_LIST_FORMER, /* a standby that still has its slots of a primary */
