@@ -173,6 +173,9 @@ static bool adds_another(const struct job *job, const char *line)
     const size_t len = strcspn(value, "=");
 
     old += strspn(old, "= \t'\"");
+    /* The old line may be a list, as of several plugins. */
+    if (strchr(old, ';') != NULL && strchr(value, ';') == NULL)
+        return true;
     return strncmp(old, value, len) != 0 ||
            strchr("= \t\r'\"#", old[len]) == NULL;
 }
