@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "agents/database/flow/keys.h"
-#include "agents/database/pgsql/slot_list.h"
 #include "agents/database/rules/node_list.h"
 #include "lib/buf.h"
 #include "tools/commands/confirm.h"
@@ -388,16 +387,6 @@ static void renew_reports(struct upgrade *upgrade)
     }
 }
 
-/* Returns a new object, with the names as keys. It is empty if the group cannot be read. */
-static json_t *read_slots(const struct upgrade *upgrade, bool lost)
-{
-    json_t *slots = json_object();
-
-    (lost ? lost_slots_read : lost_slots_read_present)(
-        upgrade->order.resource, upgrade->order.call->run_dir, slots);
-    return slots;
-}
-
 static const char *join_slots(json_t *slots, struct buf *names)
 {
     const char *name;
@@ -412,9 +401,11 @@ static const char *join_slots(json_t *slots, struct buf *names)
 /* After renew_reports, which waits for the monitor that finds them. */
 static void say_lost_slots(struct upgrade *upgrade)
 {
-    json_t *slots = read_slots(upgrade, true);
+    json_t *slots = json_object();
     struct buf names = {0};
 
+    lost_slots_read(upgrade->order.resource, upgrade->order.call->run_dir,
+                    slots);
     if (*join_slots(slots, &names) != '\0')
         say(upgrade,
             "%s stays degraded, because it has lost replication slots. Create "
@@ -632,23 +623,6 @@ static int convert(struct upgrade *upgrade, const json_t *primary, uint64_t to)
                           upgrade->name);
 }
 
-/* The way back takes the report of such a slot for the upgrade's, and ends it. */
-static int check_slots(const struct upgrade *upgrade, const json_t *primary)
-{
-    json_t *slots = read_slots(upgrade, true), *reason;
-    const char *name;
-    int code = COMMAND_GOOD;
-
-    json_object_foreach (slots, name, reason) {
-        if (lines_has_word(tree_get_text(primary, "lost_slots"), name))
-            code = REFUSE("the slot %s has been lost before; resynchronize its "
-                          "consumer, and type: hotwarm acknowledge %s %s",
-                          name, upgrade->name, name);
-    }
-    json_decref(slots);
-    return code;
-}
-
 static int prepare_and_convert(struct upgrade *upgrade, uint64_t to)
 {
     const char *const *given = upgrade->given;
@@ -677,8 +651,7 @@ static int prepare_and_convert(struct upgrade *upgrade, uint64_t to)
     if (!tree_has(primary, "pause_s"))
         return give_up(upgrade,
                        REFUSE("the primary has moved: repeat the command"));
-    if (check_releases(upgrade, primary) != COMMAND_GOOD ||
-        check_slots(upgrade, primary) != COMMAND_GOOD)
+    if (check_releases(upgrade, primary) != COMMAND_GOOD)
         return give_up(upgrade, COMMAND_UNSAFE);
     describe(upgrade, primary);
     say_warnings(upgrade);
@@ -715,24 +688,8 @@ static int go_forward(struct upgrade *upgrade)
 
 /* ---- --back and --finish ---- */
 
-/* Whether that reason is from the node that ran pg_upgrade, which alone keeps no old data. A slot that was
- * invalidated, or that another primary lacked, has had a consumer since the upgrade. */
-static bool is_lost_by_upgrade(const struct upgrade *upgrade,
-                               const char *reason)
-{
-    static const char missing[] = PGSQL_SLOT_LIST_MISSING " on ";
-
-    TREE_EACH (answer, upgrade->answers, "nodes") {
-        if (tree_is(answer, "kept", "") &&
-            strncmp(reason, missing, strlen(missing)) == 0 &&
-            tree_is(answer, "node", reason + strlen(missing)))
-            return true;
-    }
-    return false;
-}
-
 /* The old data have the slots as they were at the upgrade. A consumer that has had a slot since then is
- * ahead of it, and would skip commits. Any other can go on, and the primary reports those that it lacks. */
+ * ahead of it, and would skip commits. So those slots count as lost, too. Only the administrator ends a report. */
 static int return_to(struct upgrade *upgrade, const json_t *source,
                      json_t *present)
 {
@@ -762,14 +719,6 @@ static int return_to(struct upgrade *upgrade, const json_t *source,
     upgrade->undecided = code == COMMAND_TIMEOUT;
     if (code != COMMAND_GOOD)
         return code;
-    json_t *lost = read_slots(upgrade, true);
-
-    json_object_foreach (lost, name, value) {
-        if (!tree_has(present, name) &&
-            is_lost_by_upgrade(upgrade, json_string_value(value)))
-            lost_slots_expect(resource, run_dir, name, node);
-    }
-    json_decref(lost);
     note_change(upgrade, upgrade->other);
     return conclude(upgrade);
 }

@@ -102,13 +102,6 @@ bool lost_slots_add(const json_t *resource, const char *run_dir,
     return is_done(ask(resource, run_dir, "HSET", LOST, name, reason));
 }
 
-bool lost_slots_expect(const json_t *resource, const char *run_dir,
-                       const char *name, const char *node)
-{
-    return is_done(ask(resource, run_dir, "HSET", PRESENT, name, node)) &&
-           lost_slots_remove(resource, run_dir, name);
-}
-
 void lost_slots_take(const struct group *group, const char *run_dir)
 {
     json_t *slots = json_object(), *reason;

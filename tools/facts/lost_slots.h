@@ -26,10 +26,6 @@ bool lost_slots_read_present(const json_t *resource, const char *run_dir,
 bool lost_slots_add(const json_t *resource, const char *run_dir,
                     const char *name, const char *reason);
 
-/* Ends the report of a slot that `node` should have when it is promoted. If it lacks it, it reports that again. */
-bool lost_slots_expect(const json_t *resource, const char *run_dir,
-                       const char *name, const char *node);
-
 void lost_slots_take(const struct group *group, const char *run_dir);
 
 /* Adds the finding about such a tree to `result`, if it has lost slots. */

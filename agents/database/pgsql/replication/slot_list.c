@@ -304,7 +304,7 @@ static int find_lost(struct review *review, const redisReply *listed)
             set_listed(review, wanted, false);
         if (mark == MARK_NONE &&
             strcmp(wanted, pgsql_conn_text(conn, "own")) != 0) {
-            lose(review, wanted, PGSQL_SLOT_LIST_MISSING);
+            lose(review, wanted, "missing after the promotion");
             count++;
         }
     }

@@ -8,7 +8,7 @@
  *
  *   A slot leaves the first only when the server that had it reports that it was dropped. So a
  *   slot that a later primary lacks is lost, whatever has removed it. Only `hotwarm acknowledge`
- *   removes an entry from the second, and the way back from an upgrade moves one to the first.
+ *   removes an entry from the second.
  *
  *   To tell a dropped slot from one that it never had, each node has a file with the slots that
  *   it saw last. A line is a mark and a name:
@@ -34,9 +34,6 @@
 #define PGSQL_SLOT_OF_AGENT                                                    \
     "slot_name ~ '^hotwarm_(.*_n[0-9a-f]{8}|anchor_[0-9]+|keeper)$'"
 #define PGSQL_SLOT_OF_USER "NOT temporary AND NOT " PGSQL_SLOT_OF_AGENT
-
-/* A reason, before " on NODE". hotwarm upgrade --back knows it. */
-#define PGSQL_SLOT_LIST_MISSING "missing after the promotion"
 
 enum pgsql_slot_list_role {
     PGSQL_SLOT_LIST_PRIMARY,
