@@ -85,7 +85,8 @@ struct ocf_param {
     const char *name;
     enum ocf_type type;
     unsigned flags;
-    unsigned kept_by; /* the agent's own bits, for its processes that a change must restart */
+    /* The agent's own bits, for its processes that a change must restart. */
+    unsigned kept_by;
     const char *fallback; /* the default, as one would write it; NULL: none */
     int64_t min, max;     /* INTEGER, TIME (ms), SIZE (bytes) */
     const char *const *choices;        /* SELECT; ends with NULL */
