@@ -72,14 +72,14 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/runtime/budget.c agents/database/runtime/budget.h \
 	agents/database/order/config_file.c agents/database/order/config_file.h \
 	agents/database/order/config_secret.c agents/database/order/config_secret.h \
-	agents/database/order/config_step.c agents/database/order/config_step.h \
+	agents/database/order/config_task.c agents/database/order/config_task.h \
 	agents/database/copy/copy_attempts.c agents/database/copy/copy_attempts.h \
 	agents/database/copy/copy_cause.c agents/database/copy/copy_cause.h \
 	agents/database/runtime/incident.c agents/database/runtime/incident.h \
 	agents/database/copy/copy_job.c agents/database/copy/copy_job.h \
 	agents/database/server/last_error.c agents/database/server/last_error.h \
 	agents/database/copy/old_data.c agents/database/copy/old_data.h \
-	agents/database/order/order_step.c agents/database/order/order_step.h \
+	agents/database/order/order_task.c agents/database/order/order_task.h \
 	agents/database/runtime/setback.c agents/database/runtime/setback.h \
 	agents/database/runtime/smallfile.c agents/database/runtime/smallfile.h \
 	agents/database/server/startup.c agents/database/server/startup.h \
@@ -102,13 +102,13 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/report/settings.c agents/database/report/settings.h \
 	agents/database/runtime/disk.c agents/database/runtime/disk.h \
 	agents/database/driver.h \
-	agents/database/order/drill_step.c agents/database/order/drill_step.h \
+	agents/database/order/drill_task.c agents/database/order/drill_task.h \
 	agents/database/runtime/durable.c agents/database/runtime/durable.h \
 	agents/database/flow/failover.c agents/database/flow/failover.h \
 	agents/database/flow/failover_lease.c \
 	agents/database/flow/failover_copy.c agents/database/flow/failover_monitor.c \
 	agents/database/flow/failover_serve.c \
-	agents/database/flow/failover_promote.c agents/database/flow/failover_steps.h \
+	agents/database/flow/failover_promote.c agents/database/flow/failover_parts.h \
 	agents/database/flow/failover_fast.c agents/database/flow/rows.def \
 	agents/database/flow/failover_site.c \
 	agents/database/fast/fast.c agents/database/fast/fast.h \

@@ -64,7 +64,7 @@ struct details;
 struct handback_driver;
 struct inspection;
 struct inventory;
-struct order_step;
+struct order_task;
 struct retention;
 struct routes;
 struct sessions;
@@ -332,9 +332,9 @@ struct unit;
 struct database_kind {
     const struct driver *driver;
     const struct handback_driver *handback; /* for hotwarm leave */
-    /* Tables of steps (order/order_step.h), then NULL. May be NULL. */
-    const struct order_step *const *orders;
-    const struct drill_driver *drill; /* order/drill_step.h */
+    /* Tables of tasks (order/order_task.h), then NULL. May be NULL. */
+    const struct order_task *const *orders;
+    const struct drill_driver *drill; /* order/drill_task.h */
 
     /* How to install the server, if no version of it is installed and no parameter names
      * its executable; else NULL. Such a node cannot have the database. Sets no reason. */

@@ -315,7 +315,7 @@ static bool is_sweep_due(const struct custody *custody, uint64_t now_ms)
            (custody->roster->inherited || now_ms >= custody->sweep_ms);
 }
 
-uint64_t custody_step(struct custody *custody, struct pollfd fds[CUSTODY_FDS])
+uint64_t custody_work(struct custody *custody, struct pollfd fds[CUSTODY_FDS])
 {
     int changes = mnl_socket_get_fd(custody->changes);
     uint64_t now_ms = ocf_now_ms(), due_ms;

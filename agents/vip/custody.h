@@ -38,6 +38,6 @@ void custody_end(struct custody *custody);
 
 /* Does what is due. `fds` come with the results of poll, or zeroed, and are set for the next one.
  * Returns when to call again. */
-uint64_t custody_step(struct custody *custody, struct pollfd fds[CUSTODY_FDS]);
+uint64_t custody_work(struct custody *custody, struct pollfd fds[CUSTODY_FDS]);
 
 #endif

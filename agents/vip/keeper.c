@@ -275,7 +275,7 @@ static uint64_t tend(struct kept *kept, struct pollfd fds[KEPT_FDS])
     uint64_t due_ms = UINT64_MAX, forward_ms = 0;
 
     if (kept->custody != NULL) {
-        due_ms = custody_step(kept->custody, fds);
+        due_ms = custody_work(kept->custody, fds);
     } else {
         end_old_sockets(kept);
         for (size_t i = 0; i < CUSTODY_FDS; i++)
@@ -284,7 +284,7 @@ static uint64_t tend(struct kept *kept, struct pollfd fds[KEPT_FDS])
     syn_forward_end(kept->retired);
     kept->retired = NULL;
     if (kept->forward != NULL)
-        forward_ms = syn_forward_step(kept->forward, kept->custody != NULL,
+        forward_ms = syn_forward_work(kept->forward, kept->custody != NULL,
                                       fds + CUSTODY_FDS);
     if (forward_ms != 0)
         return MIN(due_ms, forward_ms);

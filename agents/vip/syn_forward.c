@@ -229,7 +229,7 @@ static void send_all(struct syn_forward *forward, uint64_t now_ms)
 
 /* After a crash, the claim may precede the address' removal. But if the address stays, the other host is a
  * duplicate, and must not get the SYNs that are answered here. */
-uint64_t syn_forward_step(struct syn_forward *forward, bool here,
+uint64_t syn_forward_work(struct syn_forward *forward, bool here,
                           struct pollfd fds[SYN_FORWARD_FDS])
 {
     const uint64_t now_ms = ocf_now_ms();

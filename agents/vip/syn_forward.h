@@ -42,9 +42,9 @@ void syn_forward_read(struct syn_forward *forward, uint64_t now_ms);
 /* After that: this client has had an answer, or has closed its connection. NULL is allowed. */
 void syn_forward_drop(struct syn_forward *forward, const struct peer *peer);
 
-/* Does what is due. `here`: this node holds the address. `fds` and the result are as for custody_step,
+/* Does what is due. `here`: this node holds the address. `fds` and the result are as for custody_work,
  * but 0 says that the address has left so long ago that the caller should end this. */
-uint64_t syn_forward_step(struct syn_forward *forward, bool here,
+uint64_t syn_forward_work(struct syn_forward *forward, bool here,
                           struct pollfd fds[SYN_FORWARD_FDS]);
 
 #endif

@@ -67,9 +67,10 @@ static unsigned count_voters(void)
 
 static bool renews(const struct machine *node)
 {
-    enum failover_order order = resident_of(node)->core.order.order;
+    enum failover_instruction instruction =
+        resident_of(node)->core.instruction.instruction;
 
-    return order == FAILOVER_HOLD || order == FAILOVER_PROBE;
+    return instruction == FAILOVER_HOLD || instruction == FAILOVER_PROBE;
 }
 
 /* The lease passes to another node only when it has ended by its holder's clock. */
@@ -208,7 +209,7 @@ static void feed(const struct machine *node, struct resident_event event)
         event.unfit = node->stalled;
         event.filter = (struct resident_filter){
             .enforced = resident->filter.enforced, .works = true};
-        resident_core_step(&resident->core, &event, &effects);
+        resident_core_handle(&resident->core, &event, &effects);
         if (resident->core.state != before)
             model_say("%s: resident state %d", node->server->name,
                       resident->core.state);
@@ -226,12 +227,12 @@ static void tell(const struct machine *node, enum resident_event_kind kind)
     feed(node, (struct resident_event){.kind = kind});
 }
 
-static void say(const struct machine *node, struct step_order order)
+static void say(const struct machine *node, struct step_instruction instruction)
 {
-    trace_add("order %d %d", order.order, order.again);
-    order.wanted = true;
-    feed(node,
-         (struct resident_event){.kind = RESIDENT_ON_ORDER, .order = &order});
+    trace_add("order %d %d", instruction.instruction, instruction.again);
+    instruction.wanted = true;
+    feed(node, (struct resident_event){.kind = RESIDENT_ON_INSTRUCTION,
+                                       .instruction = &instruction});
 }
 
 static void end_step(const struct machine *node)
@@ -246,20 +247,23 @@ static bool reaches_group(const struct machine *node)
 }
 
 /* The beginning of a step, which waits for no other action. */
-static void give_early_order(const struct machine *node)
+static void give_early_instruction(const struct machine *node)
 {
     const struct failover failover = {.self = node->server->name,
                                       .policy = cluster.policy};
     const struct record *record = &cluster.record;
     struct failover_lease *lease = &resident_of(node)->lease;
-    enum failover_order order = failover_order(&failover, record, lease);
+    enum failover_instruction instruction =
+        failover_instruction(&failover, record, lease);
 
     resident_of(node)->before =
         reaches_group(node) ? *record : (struct record){.term = 0};
     if (reaches_group(node) &&
-        failover_urgent_order(&failover, record, lease,
-                              lease->filtered && node->stalled, &order))
-        say(node, (struct step_order){.order = order, .term = record->term});
+        failover_urgent_instruction(&failover, record, lease,
+                                    lease->filtered && node->stalled,
+                                    &instruction))
+        say(node, (struct step_instruction){.instruction = instruction,
+                                            .term = record->term});
 }
 
 /* A step may also be killed, or not get its turn. */
@@ -272,7 +276,7 @@ static void tend_step(const struct machine *node)
     } else if (resident->step == STEP_AWAITS_TURN && node->job != JOB_NONE &&
                node->job != JOB_STEP && !resident->lease.vacant &&
                model_is_unlucky(2)) {
-        say(node, (struct step_order){.again = true});
+        say(node, (struct step_instruction){.again = true});
         end_step(node);
     }
 }
@@ -359,7 +363,7 @@ bool residents_tend(struct machine *node)
     interrupt_step(node);
     if (resident->step == STEP_BEGINS && !is_slow(resident)) {
         resident->step = STEP_AWAITS_TURN;
-        give_early_order(node);
+        give_early_instruction(node);
     }
     /* The worst moment for a pause. */
     if (cluster.record.ending && resident->filter.enforced &&
@@ -413,9 +417,9 @@ static void resign(void *context)
 static void prepare(void *context)
 {
     resident_of(context)->prepares = true;
-    say(context, (struct step_order){.order = FAILOVER_PROBE,
-                                     .prepares = true,
-                                     .term = cluster.record.term});
+    say(context, (struct step_instruction){.instruction = FAILOVER_PROBE,
+                                           .prepares = true,
+                                           .term = cluster.record.term});
 }
 
 static bool is_prepared(void *context, bool waits)
@@ -433,7 +437,8 @@ static bool is_prepared(void *context, bool waits)
 
 static void watch(void *context, uint64_t term)
 {
-    say(context, (struct step_order){.order = FAILOVER_WATCH, .term = term});
+    say(context,
+        (struct step_instruction){.instruction = FAILOVER_WATCH, .term = term});
 }
 
 static bool pause_for_others(void *context)
@@ -446,8 +451,8 @@ static bool pause_for_others(void *context)
 static bool linger(void *context, const char *primary)
 {
     (void)primary;
-    say(context, (struct step_order){.order = FAILOVER_IDLE,
-                                     .term = cluster.record.term});
+    say(context, (struct step_instruction){.instruction = FAILOVER_IDLE,
+                                           .term = cluster.record.term});
     return pause_for_others(context);
 }
 
@@ -505,19 +510,20 @@ void residents_obey(struct machine *node)
     const struct resident *resident = resident_of(node);
     const struct failover_sequel sequel =
         failover_step_sequel(failover, &resident->before, node->result);
-    struct step_order order = {.again = true,
-                               .followed = sequel.followed,
-                               .applying = sequel.applying};
+    struct step_instruction instruction = {.again = true,
+                                           .followed = sequel.followed,
+                                           .applying = sequel.applying};
     struct record record;
 
     if (sequel.concluded && failover->store->read(node, &record) == 0) {
-        order.order = failover_order(failover, &record, &resident->lease);
-        order.term = record.term;
-        order.again = sequel.again;
-        order.final = true;
+        instruction.instruction =
+            failover_instruction(failover, &record, &resident->lease);
+        instruction.term = record.term;
+        instruction.again = sequel.again;
+        instruction.final = true;
     }
     model_others();
-    say(node, order);
+    say(node, instruction);
     end_step(node);
 }
 

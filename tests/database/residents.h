@@ -19,7 +19,7 @@ void residents_end(const struct machine *node);
 /* Renews or watches the lease. True: it wants a step. */
 bool residents_tend(struct machine *node);
 
-/* A step, in the node's context; and its order, after it has published. */
+/* A step, in the node's context; and its instruction, after it has published. */
 enum failover_result residents_step(struct machine *node);
 void residents_obey(struct machine *node);
 

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "agents/database/flow/failover_steps.h"
+#include "agents/database/flow/failover_parts.h"
 #include "agents/database/rules/override.h"
 #include "tests/database/trace.h"
 

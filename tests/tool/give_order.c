@@ -1,14 +1,14 @@
 /* give-order KIND CALL...: calls tools/order/order.h for the database db, until a call fails.
- * A CALL is begin, finish, hurry, impatient, override, note TEXT, noted, or step NODES WORD... */
+ * A CALL is begin, finish, hurry, impatient, override, note TEXT, noted, or task NODES WORD... */
 #include <string.h>
 
 #include "agents/common/paths.h"
 #include "tools/order/order.h"
 #include "tools/output/report.h"
 
-static int step(struct order *order, char **words)
+static int task(struct order *order, char **words)
 {
-    const int code = order_step(order, *words, (const char *const *)words + 1);
+    const int code = order_task(order, *words, (const char *const *)words + 1);
 
     for (size_t i = 0; i < order->count; i++)
         printf("%s %d [%s]\n", order->answers[i].node, order->answers[i].code,
@@ -32,7 +32,7 @@ int main(int argc, char **argv)
     int code = order_open(&order, &call, cluster, resource, argv[1]);
     for (argv += 2; code == 0 && *argv != NULL; argv++) {
         if (strcmp(*argv, "step") == 0) {
-            code = step(&order, argv + 1);
+            code = task(&order, argv + 1);
             break;
         }
         if (strcmp(*argv, "begin") == 0)

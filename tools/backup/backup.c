@@ -38,10 +38,10 @@ static void take_warnings(struct backup *backup,
     }
 }
 
-int backup_step(struct backup *backup, const char *nodes,
+int backup_task(struct backup *backup, const char *nodes,
                 const char *const *words)
 {
-    const int code = order_step(&backup->order, nodes, words);
+    const int code = order_task(&backup->order, nodes, words);
 
     for (size_t i = 0; i < backup->order.count; i++)
         take_warnings(backup, &backup->order.answers[i]);
@@ -84,5 +84,5 @@ int backup_await_primary(struct backup *backup)
 int backup_run(struct backup *backup, const char *mode)
 {
     backup->order.timeout_s = BACKUP_LONG_S;
-    return BACKUP_STEP(backup, backup->primary, "backup-run", mode);
+    return BACKUP_TASK(backup, backup->primary, "backup-run", mode);
 }

@@ -42,13 +42,13 @@ struct backup {
 /* Prints each text once, and adds it to the result. */
 void backup_warn(struct backup *backup, const char *node, const char *text);
 
-/* As ORDER_STEP, with backup_warn for the nodes' warnings. */
-int backup_step(struct backup *backup, const char *nodes,
+/* As ORDER_TASK, with backup_warn for the nodes' warnings. */
+int backup_task(struct backup *backup, const char *nodes,
                 const char *const *words);
-#define BACKUP_STEP(backup, nodes, ...)                                        \
-    backup_step(backup, nodes, (const char *const[]){__VA_ARGS__, NULL})
+#define BACKUP_TASK(backup, nodes, ...)                                        \
+    backup_task(backup, nodes, (const char *const[]){__VA_ARGS__, NULL})
 
-/* The line "NAME VALUE" of the last step's first answer, or "". It lasts until the next step. */
+/* The line "NAME VALUE" of the last task's first answer, or "". It lasts until the next task. */
 const char *backup_answer(const struct backup *backup, const char *name);
 
 /* Puts that into the result. */
@@ -57,7 +57,7 @@ void backup_take(const struct backup *backup, const char *name);
 /* Waits until a node takes writes, and sets `primary`. */
 int backup_await_primary(struct backup *backup);
 
-/* Has the primary take a backup: `mode` is that of the step backup-run. */
+/* Has the primary take a backup: `mode` is that of the task backup-run. */
 int backup_run(struct backup *backup, const char *mode);
 
 /* The actions. The second one is also `test`, which has no --to. */

@@ -122,7 +122,7 @@ static int flush(struct backup *backup, const char *point, bool needed,
     order->quiet = !needed;
     order->timeout_s = WAIT_MS / 1000;
     const int code =
-        BACKUP_STEP(backup, backup->primary, "backup-flush", point);
+        BACKUP_TASK(backup, backup->primary, "backup-flush", point);
 
     order->quiet = false;
     if (code != COMMAND_GOOD && !needed && point != NULL)
@@ -133,7 +133,7 @@ static int flush(struct backup *backup, const char *point, bool needed,
 }
 
 /* An earlier time may be in the archive even if the flush fails. */
-static int run_step(struct backup *backup, const char *step, const char *point)
+static int run_task(struct backup *backup, const char *task, const char *point)
 {
     struct order *order = &backup->order;
     char source[TIMELINE_BYTES];
@@ -144,7 +144,7 @@ static int run_step(struct backup *backup, const char *step, const char *point)
         return code;
     if (point != NULL)
         order->timeout_s = BACKUP_LONG_S;
-    code = BACKUP_STEP(backup, tree_get_text(backup->result, "node"), step,
+    code = BACKUP_TASK(backup, tree_get_text(backup->result, "node"), task,
                        backup->target, source,
                        *source != '\0' && point != NULL ? point : "",
                        backup->given[BACKUP_REPLACE]);
@@ -293,7 +293,7 @@ static int swap(struct backup *backup, const char *node)
 {
     struct order *order = &backup->order;
     char source[TIMELINE_BYTES];
-    int code = run_step(backup, "backup-restore", backup->token);
+    int code = run_task(backup, "backup-restore", backup->token);
 
     if (code != COMMAND_GOOD ||
         (code = check_again(backup, node)) != COMMAND_GOOD)
@@ -308,7 +308,7 @@ static int swap(struct backup *backup, const char *node)
         order_note(order, "stanza", given_text(backup, BACKUP_STANZA)) ||
         order_begin_as_typed(order) || stop_all(order))
         return COMMAND_FAILED;
-    code = BACKUP_STEP(backup, node, "backup-replace", backup->target, source);
+    code = BACKUP_TASK(backup, node, "backup-replace", backup->target, source);
     if (code == COMMAND_GOOD)
         return order_note(order, "kept", backup_answer(backup, "kept")) ||
                order_note(order, "author", backup_answer(backup, "author"));
@@ -400,7 +400,7 @@ static int restore_beside(struct backup *backup, const char *node)
     const bool tests = backup->given[BACKUP_TO] == NULL;
     const char *user = cluster_parameter(backup->order.resource, "pgdba");
     json_t *result = backup->result;
-    const int code = run_step(backup, tests ? "backup-test" : "backup-restore",
+    const int code = run_task(backup, tests ? "backup-test" : "backup-restore",
                               backup->token);
 
     if (code != COMMAND_GOOD)
@@ -428,7 +428,7 @@ static int restore_beside(struct backup *backup, const char *node)
     return code;
 }
 
-/* The nodes' steps take pgBackRest's options from restore_command. */
+/* The nodes' tasks take pgBackRest's options from restore_command. */
 static void add_option(struct order *order, const char *name, const char *value)
 {
     if (value != NULL)
@@ -462,7 +462,7 @@ int backup_restore(struct backup *backup)
     if (code == COMMAND_GOOD && replaces)
         code = check_replace(backup, order->cluster);
     if (code == COMMAND_GOOD && !swapped)
-        code = run_step(backup, "backup-plan", NULL);
+        code = run_task(backup, "backup-plan", NULL);
     if (code != COMMAND_GOOD)
         return code;
     if (!swapped && repository != NULL && *repository != '/' &&
@@ -504,7 +504,7 @@ int backup_discard(struct backup *backup)
         const char *node = tree_get_text(member, "node");
 
         if (rank(backup, &record, member) > 0 &&
-            BACKUP_STEP(backup, node, "backup-discard") != COMMAND_GOOD)
+            BACKUP_TASK(backup, node, "backup-discard") != COMMAND_GOOD)
             code = COMMAND_FAILED;
     }
     if (code == COMMAND_GOOD)

@@ -33,7 +33,7 @@ static int check_nodes(struct backup *backup)
 {
     struct buf nodes = {0};
 
-    if (BACKUP_STEP(backup, backup->primary, "backup-probe", backup->token) !=
+    if (BACKUP_TASK(backup, backup->primary, "backup-probe", backup->token) !=
         COMMAND_GOOD)
         return COMMAND_UNSAFE;
     buf_printf(&nodes, "%s", backup->primary);
@@ -42,7 +42,7 @@ static int check_nodes(struct backup *backup)
             buf_printf(&nodes, " %s", tree_get_text(instance, "node"));
     }
     const int code =
-        BACKUP_STEP(backup, buf_text(&nodes), "backup-check", backup->token);
+        BACKUP_TASK(backup, buf_text(&nodes), "backup-check", backup->token);
 
     buf_free(&nodes);
     return code == COMMAND_GOOD ? code : COMMAND_UNSAFE;
@@ -54,7 +54,7 @@ static int make_plan(struct backup *backup, struct plan *plan)
     const char *const *given = backup->given;
     char every[32], stanza[BACKUP_TEXT_BYTES];
 
-    if (BACKUP_STEP(backup, backup->primary, "backup-commands",
+    if (BACKUP_TASK(backup, backup->primary, "backup-commands",
                     given[BACKUP_REPOSITORY] != NULL ? given[BACKUP_REPOSITORY]
                                                      : "",
                     given[BACKUP_STANZA]) != COMMAND_GOOD)
@@ -88,13 +88,13 @@ static int make_plan(struct backup *backup, struct plan *plan)
         code == COMMAND_GOOD && *backup_answer(backup, "shortens") != '\0';
     if (plan->deletes)
         backup_warn(backup, backup->primary, backup_answer(backup, "shortens"));
-    BACKUP_STEP(backup, backup->primary, "backup-probe");
+    BACKUP_TASK(backup, backup->primary, "backup-probe");
     return code;
 }
 
 static int set_parameters(const struct order *order, json_t *changes)
 {
-    json_t *steps = json_pack("[{sssssO}]", "kind", "parameters", "id",
+    json_t *tasks = json_pack("[{sssssO}]", "kind", "parameters", "id",
                               order->name, "values", changes);
     struct setup_cib *cib = setup_cib_read();
     int code = COMMAND_UNSAFE;
@@ -107,10 +107,10 @@ static int set_parameters(const struct order *order, json_t *changes)
                       "restart %s, and then this command again",
                       order->name);
     else
-        code = setup_cib_apply(cib, steps);
+        code = setup_cib_apply(cib, tasks);
     if (cib != NULL)
         setup_cib_free(cib);
-    json_decref(steps);
+    json_decref(tasks);
     return code;
 }
 
@@ -130,12 +130,12 @@ static int apply(struct backup *backup, const struct plan *plan)
 
     if (plan->deletes && !confirm_on_terminal(order->call, order->name))
         return COMMAND_UNSAFE;
-    if (BACKUP_STEP(backup, backup->primary, "backup-create"))
+    if (BACKUP_TASK(backup, backup->primary, "backup-create"))
         return COMMAND_FAILED;
     /* Only a stanza shows whether each node has the repository's key. */
     int code = check_nodes(backup);
 
-    BACKUP_STEP(backup, backup->primary, "backup-probe");
+    BACKUP_TASK(backup, backup->primary, "backup-probe");
     if (code != COMMAND_GOOD)
         return code;
     if (order_note(order, "timeout", plan->settings[2] != NULL ? "1" : "") ||

@@ -1,4 +1,4 @@
-/* hotwarm drill: causes a fault while a client writes (agents/database/order/drill_step.h).
+/* hotwarm drill: causes a fault while a client writes (agents/database/order/drill_task.h).
  * It stores no order: after a failed drill, that would block the commands that repair a database. */
 #include <errno.h>
 #include <fnmatch.h>
@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "agents/database/order/drill_step.h"
+#include "agents/database/order/drill_task.h"
 #include "tools/commands/confirm.h"
 #include "tools/commands/move.h"
 #include "tools/commands/move_check.h"
@@ -28,7 +28,7 @@
 #include "tools/output/text.h"
 
 enum { CHECK, ADDRESS, LOGIN, DATABASE, TIMEOUT, OPTIONS };
-enum { PAUSE_MS = 500, STEP_S = 60, WORD_BYTES = 512 };
+enum { PAUSE_MS = 500, TASK_S = 60, WORD_BYTES = 512 };
 
 static const struct usage_option options[OPTIONS] = {
     [CHECK] = {.name = "check", .text = "Only shows what would happen."},
@@ -83,16 +83,16 @@ struct recovery {
 #define MISUSE(...) report_failure(COMMAND_USAGE, __VA_ARGS__)
 #define REFUSE(...) report_failure(COMMAND_UNSAFE, __VA_ARGS__)
 
-static int step(struct drill *drill, const char *nodes, const char *name)
+static int task(struct drill *drill, const char *nodes, const char *name)
 {
     const char *const *given = drill->call->given;
 
-    return ORDER_STEP(
+    return ORDER_TASK(
         &drill->order, nodes, name,
         tree_has(drill->result, "pooler") ? DRILL_POOLER : RESULT("address"),
         given[LOGIN] != NULL ? given[LOGIN] : "", drill->password,
         given[DATABASE] != NULL ? given[DATABASE] : options[DATABASE].fallback,
-        RULES_NUMBER(command_number(drill->call, TIMEOUT) + 2UL * STEP_S));
+        RULES_NUMBER(command_number(drill->call, TIMEOUT) + 2UL * TASK_S));
 }
 
 /* The database's tree (facts/group.h), with its state, its primary, its sound nodes, and its last failover. */
@@ -315,8 +315,8 @@ static int plan(struct drill *drill, json_t *cluster)
         return REFUSE("%s is not ok; see hotwarm status", name);
     if (order_check(&drill->order) != 0 || check_cluster(drill, cluster) != 0 ||
         choose_address(drill, cluster) != 0 ||
-        step(drill, BEFORE("nodes"), "drill-ping") != 0 ||
-        step(drill, drill->from, "drill-check") != 0)
+        task(drill, BEFORE("nodes"), "drill-ping") != 0 ||
+        task(drill, drill->from, "drill-check") != 0)
         return COMMAND_UNSAFE;
     choose_client(drill);
     tree_string(drill->result, "from", drill->from);
@@ -344,7 +344,7 @@ static int cause_fault(struct drill *drill)
         return move_resource(drill->call, drill->order.resource,
                              SURVEY("target"), timeout_s, false);
     if (IS(drill, "crash"))
-        return step(drill, drill->from, "drill-crash");
+        return task(drill, drill->from, "drill-crash");
     const int code = run_tool_with_errors(
         (const char *[]){"stonith_admin", "--reboot", drill->from, NULL},
         1000 * timeout_s, &said);
@@ -429,7 +429,7 @@ static bool has_all_writes(struct drill *drill, const char *client)
     static const char *const keys[] = {"acknowledged", "gap_ms", "lost",
                                        "errors"};
     const size_t count = tree_has(drill->result, "pooler") ? 4 : 3;
-    const int code = step(drill, client, "drill-judge");
+    const int code = task(drill, client, "drill-judge");
     char *rest = drill->order.answers[0].output;
 
     for (size_t i = 0; i < count && *rest != '\0'; i++)
@@ -468,11 +468,11 @@ static int perform(struct drill *drill)
 
     if (!confirm_name(drill->call, "resource", drill->order.name) ||
         order_hold(&drill->order) != 0 || !is_as_planned(drill) ||
-        step(drill, BEFORE("nodes"), "drill-stop") != 0)
+        task(drill, BEFORE("nodes"), "drill-stop") != 0)
         return code;
     move_block_signals();
-    if (step(drill, drill->from, "drill-create") != 0 ||
-        step(drill, client, "drill-start") != 0) {
+    if (task(drill, drill->from, "drill-create") != 0 ||
+        task(drill, client, "drill-start") != 0) {
         command_error("the client cannot write; see hotwarm help drill");
     } else if (is_as_planned(drill)) {
         const bool survived = survives_fault(drill);
@@ -487,8 +487,8 @@ static int perform(struct drill *drill)
         tree_get_number(json_object_get(drill->before, "failover"), "seq"))
         tree_copy(drill->result, now, "failover");
     if (code == COMMAND_UNSAFE)
-        step(drill, client, "drill-stop");
-    if (step(drill, tree_get_text(now, "primary"), "drill-remove") != 0 &&
+        task(drill, client, "drill-stop");
+    if (task(drill, tree_get_text(now, "primary"), "drill-remove") != 0 &&
         code != COMMAND_UNSAFE)
         code = report_failure(COMMAND_FAILED,
                               "hotwarm_drill is left until the next drill");
@@ -551,7 +551,7 @@ static int run_in(json_t *cluster, const struct call *call)
         snprintf(drill.password, sizeof drill.password, "%s", word);
     if ((code = order_open(&drill.order, call, cluster, resource, "drill")) ==
         0) {
-        drill.order.timeout_s = STEP_S;
+        drill.order.timeout_s = TASK_S;
         drill.result = json_pack("{ssss}", "name", drill.order.name, "fault",
                                  call->words[1]);
         drill.survey = json_object();

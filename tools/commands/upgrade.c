@@ -1,4 +1,4 @@
-/* hotwarm upgrade: a major upgrade of PostgreSQL. agents/database/pgsql/commands/upgrade.h has the steps. */
+/* hotwarm upgrade: a major upgrade of PostgreSQL. agents/database/pgsql/commands/upgrade.h has the tasks. */
 #include <inttypes.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -51,7 +51,7 @@ struct upgrade {
     const char *name;
     struct record record;
     struct buf nodes;
-    json_t *answers; /* nodes[], with the lines "NAME VALUE" of their steps */
+    json_t *answers; /* nodes[], with the lines "NAME VALUE" of their tasks */
     json_t *result;
     uint64_t version, other; /* the one that counts; the unused one, or 0 */
     bool undecided; /* a change of the version has not told its result */
@@ -96,7 +96,7 @@ static bool may_be_promoted(const struct upgrade *upgrade, const char *node)
 static int perform(struct upgrade *upgrade, const char *nodes,
                    const char *const *words)
 {
-    const int code = order_step(&upgrade->order, nodes, words);
+    const int code = order_task(&upgrade->order, nodes, words);
     const struct order_answer *answers = upgrade->order.answers;
 
     for (size_t i = 0; i < upgrade->order.count; i++)
@@ -276,7 +276,7 @@ __attribute__((format(printf, 2, 3))) static void say(struct upgrade *upgrade,
         json_string_value(json_array_get(notes, json_array_size(notes) - 1)));
 }
 
-/* Those of the last step. */
+/* Those of the last task. */
 static void say_warnings(struct upgrade *upgrade)
 {
     static const char mark[] = "warning ";
@@ -309,7 +309,7 @@ static bool commence(struct upgrade *upgrade, bool asks, int *code)
  * repeated command would be done, and --finish would delete the way back. NULL: it works. */
 static const char *try_login(struct order *order, const char *node)
 {
-    if (ORDER_STEP(order, node, "config-login", "", "settings") != COMMAND_GOOD)
+    if (ORDER_TASK(order, node, "config-login", "", "settings") != COMMAND_GOOD)
         return order->answers[0].text;
     return tree_is(order->answers[0].values, "client", "ok")
                ? NULL
@@ -324,7 +324,7 @@ static bool verify_node(struct upgrade *upgrade, const char *node)
     const char *why = NULL, *what = "";
 
     order->quiet = true;
-    const int code = ORDER_STEP(order, node, "upgrade-verify");
+    const int code = ORDER_TASK(order, node, "upgrade-verify");
 
     if (code != COMMAND_GOOD && answer->code == OCF_ERR_UNIMPLEMENTED) {
         say(upgrade,
@@ -675,7 +675,7 @@ static int go_forward(struct upgrade *upgrade)
     }
     if (code != COMMAND_GOOD || upgrade->given[CHECK] != NULL)
         return code;
-    if (analyzes && ORDER_STEP(&upgrade->order, upgrade->record.primary,
+    if (analyzes && ORDER_TASK(&upgrade->order, upgrade->record.primary,
                                "upgrade-analyze") != COMMAND_GOOD)
         return report_failure(
             COMMAND_FAILED,
@@ -713,7 +713,7 @@ static int return_to(struct upgrade *upgrade, const json_t *source,
                                   "the replica group does not answer");
     }
     const int code =
-        ORDER_STEP(&upgrade->order, stopped ? node : primary, "upgrade-back",
+        ORDER_TASK(&upgrade->order, stopped ? node : primary, "upgrade-back",
                    node, tree_get_text(source, "kept"), stopped ? primary : "");
 
     upgrade->undecided = code == COMMAND_TIMEOUT;
@@ -830,7 +830,7 @@ static int finish(struct upgrade *upgrade)
 
 /* ---- the command ---- */
 
-/* The agents complete or undo every step, so an unfinished order only tells what to repeat. A command that has
+/* The agents complete or undo every task, so an unfinished order only tells what to repeat. A command that has
  * told why it fails ends its order, which would keep out the commands that can correct the cause. */
 static int work(struct upgrade *upgrade)
 {

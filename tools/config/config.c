@@ -79,7 +79,7 @@ static int show(struct config_change *change)
 {
     const struct order *order = change->order;
     const int code =
-        config_change_step(change, buf_text(&change->nodes), "config-show");
+        config_change_task(change, buf_text(&change->nodes), "config-show");
 
     for (size_t i = 0; i < order->count; i++) {
         for (char *rest = order->answers[i].output; rest != NULL;)
@@ -106,7 +106,7 @@ static const char *read_rules(struct config_change *change)
 {
     struct order *order = change->order;
 
-    if (ORDER_STEP(order, buf_text(&change->nodes), "config-read", "",
+    if (ORDER_TASK(order, buf_text(&change->nodes), "config-read", "",
                    "load") != COMMAND_GOOD)
         return NULL;
     const struct order_answer *last = &order->answers[order->count - 1];

@@ -120,14 +120,14 @@ static bool is_idle(const struct order *order, const char *node, bool or_spare)
     return idle;
 }
 
-int config_change_step(struct config_change *change, const char *nodes,
-                       const char *step)
+int config_change_task(struct config_change *change, const char *nodes,
+                       const char *task)
 {
-    const char *words[CONFIG_WORDS + 4] = {step,
+    const char *words[CONFIG_WORDS + 4] = {task,
                                            order_noted(change->order, ID)};
 
     memcpy(words + 2, change->words, sizeof change->words);
-    const int code = order_step(change->order, nodes, words);
+    const int code = order_task(change->order, nodes, words);
     change->rejected |= code == COMMAND_FAILED;
     return code;
 }
@@ -208,7 +208,7 @@ static int check(struct config_change *change)
                 "Pacemaker does not manage %s on %s; end the maintenance first",
                 order->name, node);
     }
-    if (config_change_step(change, buf_text(&change->nodes), "config-check") !=
+    if (config_change_task(change, buf_text(&change->nodes), "config-check") !=
         COMMAND_GOOD)
         return COMMAND_UNSAFE;
     const size_t warnings = show_plan(change);
@@ -343,7 +343,7 @@ static int begin(struct config_change *change)
     prepare_note(order, ID, id);
     prepare_note(order, UNDOES, "");
     prepare_note(order, "config-nodes", buf_text(&change->nodes));
-    if (config_change_step(change, buf_text(&change->nodes), "config-keep") ==
+    if (config_change_task(change, buf_text(&change->nodes), "config-keep") ==
         COMMAND_GOOD)
         return is_own(order) ? begin_own(order) : order_note(order, ID, id);
     prepare_note(order, ID, "");
@@ -359,7 +359,7 @@ static int end(struct config_change *change, const char *verdict)
     if (code != COMMAND_GOOD)
         return code;
     tree_string(change->result, "verdict", verdict);
-    ORDER_STEP(order, buf_text(&change->nodes), "config-end", "", "");
+    ORDER_TASK(order, buf_text(&change->nodes), "config-end", "", "");
     return COMMAND_GOOD;
 }
 
@@ -380,7 +380,7 @@ static int apply(struct config_change *change, const char *node)
     int code = order_note(change->order, OF("applied", node), "1");
 
     if (code == COMMAND_GOOD)
-        code = config_change_step(change, node, "config-apply");
+        code = config_change_task(change, node, "config-apply");
     return code == COMMAND_GOOD ? log_in(change, node, NULL) : code;
 }
 
@@ -408,7 +408,7 @@ static int after_restart(void *context, const char *node)
     *change->suspect = '\0';
     if (IS(change, UNDOES))
         return order_note(change->order, OF("restarted", node), "");
-    int code = config_change_step(change, node, "config-confirm");
+    int code = config_change_task(change, node, "config-confirm");
 
     if (code == COMMAND_GOOD)
         code = log_in(change, node, NULL);
@@ -443,7 +443,7 @@ static int undo_on(struct config_change *change, const char *node)
     struct order *order = change->order;
 
     text_plain("Putting the old file back on %s.", node);
-    int code = config_change_step(change, node, "config-undo");
+    int code = config_change_task(change, node, "config-undo");
     if (strstr(order->answers[0].output, "left") != NULL)
         change->left = report_failure(
             true, "%s: %s; take the change back with set, reset or hba", node,
@@ -506,7 +506,7 @@ static void note_other_rules(struct config_change *change)
 
     order->quiet = true;
     const int code =
-        ORDER_STEP(order, buf_text(&change->nodes), "config-read", "", "load");
+        ORDER_TASK(order, buf_text(&change->nodes), "config-read", "", "load");
 
     order->quiet = false;
     if (code != COMMAND_GOOD)
@@ -685,7 +685,7 @@ int config_change_run(struct config_change *change)
                               order_noted(order, "command"));
     /* A server that is still starting is no reason to undo the change. */
     if (resumes && !IS(change, UNDOES) &&
-        ORDER_STEP(order, buf_text(&change->nodes), "config-show", "",
+        ORDER_TASK(order, buf_text(&change->nodes), "config-show", "",
                    "settings", "port") != COMMAND_GOOD) {
         tree_string(change->result, "verdict", "unfinished");
         return COMMAND_FAILED;
@@ -701,7 +701,7 @@ int config_change_run(struct config_change *change)
 
 /* ---- a copy ---- */
 
-/* As verbs of the steps. */
+/* As verbs of the tasks. */
 static const char *const *copied_files(const struct order *order)
 {
     static const char *const verbs[] = {"load", "settings", NULL};
@@ -748,15 +748,15 @@ static int copy_files(struct config_change *change, const char *node,
     struct order *order = change->order;
 
     for (const char *const *verb = copied_files(order); *verb != NULL; verb++) {
-        if (ORDER_STEP(order, change->primary, "config-read", "", *verb) ||
-            ORDER_STEP(order, node, "config-copy", writes ? "write" : "", *verb,
+        if (ORDER_TASK(order, change->primary, "config-read", "", *verb) ||
+            ORDER_TASK(order, node, "config-copy", writes ? "write" : "", *verb,
                        order->answers[0].output))
             return COMMAND_FAILED;
         if (writes || change->only_checks)
             take_difference(change, 0, change->result);
         if (writes || order->resumes)
             continue;
-        if (ORDER_STEP(order, node, "config-read", "", *verb))
+        if (ORDER_TASK(order, node, "config-read", "", *verb))
             return COMMAND_FAILED;
         prepare_note(order, OF("old", *verb), order->answers[0].output);
     }
@@ -780,7 +780,7 @@ int config_change_undo_copy(struct config_change *change)
     }
     text_plain("Putting the old files back on %s.", node);
     for (const char *const *verb = copied_files(order); *verb != NULL; verb++) {
-        if (ORDER_STEP(order, node, "config-copy", "back", *verb,
+        if (ORDER_TASK(order, node, "config-copy", "back", *verb,
                        order_noted(order, OF("old", *verb))))
             return report_failure(
                 COMMAND_FAILED,
@@ -827,7 +827,7 @@ int config_change_copy(struct config_change *change, const char *node)
     if (copy_files(change, node, true) == COMMAND_GOOD &&
         (change->no_restart ||
          (restart_standby(order->call, order->resource, node) == COMMAND_GOOD &&
-          ORDER_STEP(order, node, "config-confirm", "", "settings") ==
+          ORDER_TASK(order, node, "config-confirm", "", "settings") ==
               COMMAND_GOOD &&
           log_in(change, node, change->result) == COMMAND_GOOD))) {
         if (!change->no_restart)

@@ -1,11 +1,11 @@
 /* config_change: changes a configuration file on all nodes of a database, and puts it into force.
  *
  * WHAT
- *   With the steps of agents/database/order/config_step.h:
+ *   With the tasks of agents/database/order/config_task.h:
  *
  *      all nodes check, and keep their files --> each standby applies, and restarts --> the primary
  *
- *   A new client logs in after each of these steps (config_login.h). At the end, the next monitors must
+ *   A new client logs in after each of these tasks (config_login.h). At the end, the next monitors must
  *   find a primary that serves and standbys that stream.
  *
  *   If a server fails with the change, it is undone. After any other failure, it stays unfinished.
@@ -34,8 +34,8 @@ struct config_change {
 
 /* All return an exit code. The first sets `nodes` and `primary`. */
 int config_change_find_nodes(struct config_change *change);
-int config_change_step(struct config_change *change, const char *nodes,
-                       const char *step);
+int config_change_task(struct config_change *change, const char *nodes,
+                       const char *task);
 
 /* Without `words`, these two take the unfinished change. */
 int config_change_run(struct config_change *change);

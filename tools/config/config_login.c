@@ -28,7 +28,7 @@ static void ask(struct order *order, const char *nodes,
     for (size_t i = 0; settings != NULL && settings[i] != NULL; i++)
         words[i + 3] = settings[i];
     order->quiet = true;
-    order_step(order, nodes, words);
+    order_task(order, nodes, words);
     order->quiet = quiet;
 }
 

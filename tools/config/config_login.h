@@ -1,7 +1,7 @@
 /* config_login: whether a new client can still use a server, after a change or a restart.
  *
  * WHAT
- *   The node logs in to its own address over TCP (config-login of config_step.h). A check that has
+ *   The node logs in to its own address over TCP (config-login of config_task.h). A check that has
  *   failed before is not demanded afterwards, or it would block the change that repairs it.
  *   The order's notes have the checks that each node has passed.
  */

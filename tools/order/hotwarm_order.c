@@ -1,5 +1,5 @@
-/* hotwarm-order: listens beside a replica for the steps of orders (order_wire.h). For each, a worker
- * runs the database's agent and answers. The listener ends with the replica; a worker, with its step. */
+/* hotwarm-order: listens beside a replica for the tasks of orders (order_wire.h). For each, a worker
+ * runs the database's agent and answers. The listener ends with the replica; a worker, with its task. */
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -17,7 +17,7 @@
 #include "agents/common/order_listener.h"
 #include "agents/common/paths.h"
 #include "agents/database/flow/record_store.h"
-#include "agents/database/order/order_step.h"
+#include "agents/database/order/order_task.h"
 #include "lib/usage.h"
 #include "lib/version.h"
 #include "tools/order/order_wire.h"
@@ -47,7 +47,7 @@ struct job {
 
 /*
  * A ticket is stored only if there is no answer yet. Otherwise a late ticket
- * would replace the answer of a step.
+ * would replace the answer of a task.
  */
 static bool answer(struct job *job, const char *const *texts)
 {
@@ -74,7 +74,7 @@ __attribute__((noreturn)) static void end(struct job *job, int code,
 
     if (*job->busy != '\0') {
         GROUP_ASK(&job->store, "DEL", job->busy);
-        flock(ORDER_STEP_LOCK_FD, LOCK_UN);
+        flock(ORDER_TASK_LOCK_FD, LOCK_UN);
     }
     while (!ANSWER(job, "ended", RULES_NUMBER(code), text, output) &&
            ocf_now_ms() < until_ms)
@@ -102,9 +102,9 @@ static bool keep_waiting(struct job *job, const char *text)
 }
 
 /*
- * Runs one step at a time on this node. The agent inherits the lock, so the
- * next step waits for it even if this process is killed. The lock file has the
- * HOLDER of the last step.
+ * Runs one task at a time on this node. The agent inherits the lock, so the
+ * next task waits for it even if this process is killed. The lock file has the
+ * HOLDER of the last task.
  */
 static void await_turn(struct job *job, const char *holder)
 {
@@ -113,7 +113,7 @@ static void await_turn(struct job *job, const char *holder)
     snprintf(path, sizeof path, "%s/.step-%s", paths_run_dir(),
              job->store.resource);
     const int lock = dup2(open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600),
-                          ORDER_STEP_LOCK_FD);
+                          ORDER_TASK_LOCK_FD);
     if (lock < 0)
         end(job, 1, strerror(errno), "");
     while (flock(lock, LOCK_EX | LOCK_NB) != 0) {
@@ -123,8 +123,8 @@ static void await_turn(struct job *job, const char *holder)
     record_store_key(job->busy, ORDER_BUSY_KEY, job->store.resource,
                      getenv("OCF_RESKEY_CRM_meta_on_node"));
     /*
-     * The step marks itself busy first and reads the holder second. Then either
-     * the next holder sees the mark, or this step sees that holder.
+     * The task marks itself busy first and reads the holder second. Then either
+     * the next holder sees the mark, or this task sees that holder.
      */
     while (!mark_busy(job) ||
            GROUP_ASK(&job->store, "GET",

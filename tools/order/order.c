@@ -124,7 +124,7 @@ static int report_overtaken(const struct order *order)
 }
 
 /*
- * Waits for the steps of an earlier command. That command may also have changed
+ * Waits for the tasks of an earlier command. That command may also have changed
  * the parameters, as leave does, and this one would go on with the old ones.
  */
 static int await_earlier(struct order *order)
@@ -288,7 +288,7 @@ int order_finish(struct order *order)
     return code;
 }
 
-/* ---- steps ---- */
+/* ---- tasks ---- */
 
 struct exchange {
     char id[ORDER_ID_BYTES], ticket[ORDER_ID_BYTES];
@@ -309,7 +309,7 @@ static void send_request(struct order *order, const char *node,
         ORDER_WIRE_ADD(&message, exchange->ticket,
                        tree_get_text(order->resource, "agent"));
         if (order->renewer != 0)
-            buf_printf(&message.texts, "%s%08x", order->holder, order->steps);
+            buf_printf(&message.texts, "%s%08x", order->holder, order->tasks);
         ORDER_WIRE_ADD(&message, "", RULES_NUMBER(order->timeout_s));
         json_object_foreach (order->parameters, name, value) {
             buf_printf(&message.texts, "OCF_RESKEY_%s=", name);
@@ -417,7 +417,7 @@ static void free_answers(struct order_answer *answers, size_t count)
 }
 
 /* `nodes` and `words` may be parts of the last answers. */
-int order_step(struct order *order, const char *nodes, const char *const *words)
+int order_task(struct order *order, const char *nodes, const char *const *words)
 {
     struct order_answer answers[RECORD_NODES] = {0};
     struct exchange exchanges[RECORD_NODES] = {0};
@@ -436,7 +436,7 @@ int order_step(struct order *order, const char *nodes, const char *const *words)
     if (count == 0)
         code = report_failure(COMMAND_FAILED, "no node can perform %s now",
                               *words);
-    order->steps++;
+    order->tasks++;
     for (bool waits = true; waits;) {
         fflush(stdout);
         poll(NULL, 0, ocf_now_ms() < began_ms + RESEND_MS ? 10 : PAUSE_MS);
@@ -460,7 +460,7 @@ int order_step(struct order *order, const char *nodes, const char *const *words)
 /* ---- open and close ---- */
 
 /*
- * Finds parameters in forms that the tool cannot read as Pacemaker does. A step
+ * Finds parameters in forms that the tool cannot read as Pacemaker does. A task
  * would get other parameters than Pacemaker's actions, and could work on other
  * data.
  */
@@ -470,7 +470,7 @@ static const char UNUSUAL[] =
     "ancestor::*/instance_attributes/nvpair[not(contains(@name,'-') or "
     "@name='notify' or @name='interleave')]]";
 
-static int check_steps(const struct order *order)
+static int check_tasks(const struct order *order)
 {
     if (!order_wire_has_key())
         return report_failure(COMMAND_BAD_SETUP,
@@ -534,7 +534,7 @@ int order_open(struct order *order, const struct call *call,
                      tree_is(order->notes, "kind", kind);
     if (!order->resumes)
         json_object_clear(order->notes);
-    return strcmp(kind, "leave") != 0 ? check_steps(order) : COMMAND_GOOD;
+    return strcmp(kind, "leave") != 0 ? check_tasks(order) : COMMAND_GOOD;
 }
 
 void order_close(struct order *order)

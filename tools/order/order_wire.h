@@ -5,17 +5,17 @@
  *   answered in ORDER_ANSWER_KEY (agents/database/flow/keys.h).
  *
  *      hello RESOURCE ID                                 ticket TICKET
- *      step RESOURCE ID TICKET AGENT HOLDER SECONDS      working BEAT TEXT
- *           VARIABLE=VALUE… "" STEP ARGUMENT…            ended CODE TEXT OUTPUT
+ *      task RESOURCE ID TICKET AGENT HOLDER SECONDS      working BEAT TEXT
+ *           VARIABLE=VALUE… "" TASK ARGUMENT…            ended CODE TEXT OUTPUT
  *
- *   HOLDER is the command's value of ORDER_HOLDER_KEY and the step's number, or "". ORDER_KEY has
+ *   HOLDER is the command's value of ORDER_HOLDER_KEY and the task's number, or "". ORDER_KEY has
  *   "KIND MESSAGE", with the names and texts of the notes. Others can delete that, or put an earlier one
- *   back, so a destructive step must also check its node's state.
+ *   back, so a destructive task must also check its node's state.
  *
  * INVARIANTS (tests/tool/order)
  *   Others can write to the replica group. So each message is sealed with AES-256-GCM, for its own key or
  *   channel, by a hash of Corosync's key that is used for nothing else.
- *   A ticket is good for one step, so a recorded request does nothing.
+ *   A ticket is good for one task, so a recorded request does nothing.
  */
 #ifndef HOTWARM_TOOLS_ORDER_WIRE_H
 #define HOTWARM_TOOLS_ORDER_WIRE_H

@@ -24,7 +24,7 @@
 #include "agents/database/node/pooler.h"
 #include "agents/database/node/role.h"
 #include "agents/database/node/turn.h"
-#include "agents/database/order/order_step.h"
+#include "agents/database/order/order_task.h"
 #include "agents/database/pulse/hotwarm_pulse.h"
 #include "agents/database/report/outdated.h"
 #include "agents/database/report/pulse.h"
@@ -332,7 +332,7 @@ static int run_order(struct ocf *ocf)
     struct action action;
 
     action_begin(&action, ocf);
-    const int code = order_step_perform(
+    const int code = order_task_perform(
         (struct order_call){.ocf = ocf,
                             .database = &action.database,
                             .context = action.failover.driver_context,

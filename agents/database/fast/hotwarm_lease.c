@@ -144,11 +144,11 @@ static void explain_transactions(struct resident *resident)
 /* A lease that keeps lapsing must not push the failovers out of the history. */
 static void explain_lapse(struct resident *resident)
 {
-    const char *why = resident->filter_ms > resident->core.order.lease_ms / 2
-                          ? "nftables was busy"
-                      : resident->refused
-                          ? "no majority of the voters has granted it"
-                          : "this node or its voters were too slow";
+    const char *why =
+        resident->filter_ms > resident->core.instruction.lease_ms / 2
+            ? "nftables was busy"
+        : resident->refused ? "no majority of the voters has granted it"
+                            : "this node or its voters were too slow";
 
     if (ocf_now_ms() >= resident->day_ends_ms) {
         resident->day_ends_ms = ocf_now_ms() + DAY_MS;
@@ -204,7 +204,7 @@ static void perform(struct resident *resident, struct resident_effect effect,
     case RESIDENT_REMOVE_FILTER:
         /*
          * The filter has kept the standbys out until now, while the step's
-         * order waited for a request for the lease to end. That time must not
+         * instruction waited for a request for the lease to end. That time must not
          * count against them.
          */
         if (filter->enforced && !resident->served)
@@ -271,7 +271,7 @@ static void feed(struct resident *resident, struct resident_event event)
         event.filter.enforced = resident->filter.enforced;
         event.filter.works = resident->filter.why[0] == '\0';
         resident->served = resident->core.state == RESIDENT_SERVING;
-        resident_core_step(&resident->core, &event, &effects);
+        resident_core_handle(&resident->core, &event, &effects);
         resident->wake_ms = effects.wake_ms;
         event = (struct resident_event){.kind = RESIDENT_ON_NOTHING};
         for (size_t i = 0; i < effects.count; i++)
@@ -297,17 +297,17 @@ static bool read_job(struct resident *resident, enum source source,
 }
 
 /*
- * Reads all orders that are waiting. Otherwise a request for the lease could
+ * Reads all instructions that are waiting. Otherwise a request for the lease could
  * come between two of them, and one that no majority answers lasts a whole
  * lease.
  */
 static void on_step(struct resident *resident)
 {
-    struct step_order order;
+    struct step_instruction instruction;
 
-    while (read_job(resident, STEP, &order, sizeof order)) {
-        feed(resident, (struct resident_event){.kind = RESIDENT_ON_ORDER,
-                                               .order = &order});
+    while (read_job(resident, STEP, &instruction, sizeof instruction)) {
+        feed(resident, (struct resident_event){.kind = RESIDENT_ON_INSTRUCTION,
+                                               .instruction = &instruction});
         if (poll(&resident->fds[STEP], 1, 0) <= 0)
             return;
     }

@@ -1,7 +1,7 @@
 /* hotwarm_lease: the process that holds or watches the lease of one database on one node.
  *
  * WHAT
- *   It carries out the last order of a step (step.h), and starts the next step when the record
+ *   It carries out the last instruction of a step (step.h), and starts the next step when the record
  *   changes, the lease is won or lost, the server ends, an action signals it, or Pacemaker's
  *   configuration changes what it may do. It never waits for a step, and ends a standby's
  *   routine step when a failover begins.

@@ -11,15 +11,15 @@ enum {
     UNRANKED_MS = 8000, /* its limit, while a standby is no candidate */
     OFFERS_MS = 8000,   /* the longest time between two offers */
     FOLLOW_MS = 250,
-    ORDER_MS = 250,    /* for a step to give its order */
-    GIVE_UP_MS = 1000, /* after a lapse */
-    DRIFT_MS = 30000,  /* until an assessment that is not urgent */
+    INSTRUCTION_MS = 250, /* for a step to give its instruction */
+    GIVE_UP_MS = 1000,    /* after a lapse */
+    DRIFT_MS = 30000,     /* until an assessment that is not urgent */
     IDLE_MS = 60000,
     RECHECK_MS =
         900000 /* between assessments of an unchanged CIB, as Pacemaker's */
 };
 
-/* One call of resident_core_step. */
+/* One call of resident_core_handle. */
 struct turn {
     struct resident_core *core;
     const struct resident_event *event;
@@ -49,7 +49,7 @@ enum {
 };
 
 enum cause {
-    /* A step has read the record, and gives its order. */
+    /* A step has read the record, and gives its instruction. */
     TOLD_IDLE = FAILOVER_IDLE,
     TOLD_WATCH = FAILOVER_WATCH,
     TOLD_PROBE = FAILOVER_PROBE,
@@ -182,7 +182,8 @@ static void want_later(const struct turn *turn, struct resident_job *job)
  */
 static uint64_t valid_ms(const struct resident_core *core)
 {
-    return core->order.lease_ms - core->order.lease_ms / 50 - TICK_MS;
+    return core->instruction.lease_ms - core->instruction.lease_ms / 50 -
+           TICK_MS;
 }
 
 /* --- the table's actions --- */
@@ -214,7 +215,7 @@ static void vacate(const struct turn *turn)
 {
     emit(turn, RESIDENT_CLOSE_FILTER, 0);
     emit(turn, RESIDENT_RELEASE_LEASE, 0);
-    if (turn->event->order == NULL || !turn->event->order->replaced)
+    if (turn->event->instruction == NULL || !turn->event->instruction->replaced)
         emit(turn, RESIDENT_ANNOUNCE_VACANCY, 0);
 }
 
@@ -241,7 +242,7 @@ static void offer(const struct turn *turn)
     if (core->step.phase != RESIDENT_WAITS)
         emit(turn, RESIDENT_KILL_STEP, 0);
     core->lease.due_ms = core->lease.valid_until_ms =
-        turn->now_ms + OFFER_LEASES * core->order.lease_ms;
+        turn->now_ms + OFFER_LEASES * core->instruction.lease_ms;
     core->offer.due_ms = core->lease.due_ms + core->offer.pause_ms;
     core->offer.pause_ms = earlier(2 * core->offer.pause_ms, OFFERS_MS);
 }
@@ -250,7 +251,7 @@ static void ask(const struct turn *turn)
 {
     turn->core->lease.asked_ms = turn->now_ms;
     turn->core->lease.filter = turn->event->filter;
-    emit(turn, RESIDENT_ASK_LEASE, turn->core->order.lease_ms);
+    emit(turn, RESIDENT_ASK_LEASE, turn->core->instruction.lease_ms);
 }
 
 /*
@@ -263,7 +264,8 @@ static void ask_if_candidate(const struct turn *turn)
 
     if (core->step.phase == RESIDENT_RUNS &&
         (core->last_step.facts & STEP_VACANT) != 0)
-        core->lease.due_ms = turn->now_ms + core->order.lease_ms / RENEWALS;
+        core->lease.due_ms =
+            turn->now_ms + core->instruction.lease_ms / RENEWALS;
     else if (core->simulation.rank >= 0)
         ask(turn);
 }
@@ -284,7 +286,7 @@ static uint64_t own_turn_ms(const struct turn *turn)
     const struct resident_core *core = turn->core;
 
     return turn->now_ms + (uint64_t)core->simulation.rank *
-                              (core->order.configured_ms * 3 / 8);
+                              (core->instruction.configured_ms * 3 / 8);
 }
 
 /*
@@ -296,7 +298,8 @@ static uint64_t own_turn_ms(const struct turn *turn)
 static void await_vacancy(const struct turn *turn)
 {
     struct resident_core *core = turn->core;
-    uint64_t ms = core->order.lease_ms, wait_ms = turn->event->grant.wait_ms;
+    uint64_t ms = core->instruction.lease_ms,
+             wait_ms = turn->event->grant.wait_ms;
     uint64_t overdue_ms = ms - ms / RENEWALS - ms / 20;
 
     if (wait_ms > 0 && wait_ms <= ms)
@@ -318,7 +321,7 @@ static void take_over(const struct turn *turn)
 
     emit(turn, RESIDENT_RELEASE_LEASE, 0);
     core->facts |= STEP_VACANT;
-    core->lease.due_ms = own_turn_ms(turn) + 2 * core->order.lease_ms;
+    core->lease.due_ms = own_turn_ms(turn) + 2 * core->instruction.lease_ms;
     want_step(turn);
 }
 
@@ -335,7 +338,8 @@ static void extend_lease(const struct turn *turn)
     struct resident_core *core = turn->core;
 
     core->lease.valid_until_ms = core->lease.asked_ms + valid_ms(core);
-    core->lease.due_ms = core->lease.asked_ms + core->order.lease_ms / RENEWALS;
+    core->lease.due_ms =
+        core->lease.asked_ms + core->instruction.lease_ms / RENEWALS;
     note_backing(turn, turn->event->grant.backed);
 }
 
@@ -365,7 +369,7 @@ static bool has_given_up(const struct turn *turn)
 static void ask_again(const struct turn *turn)
 {
     struct resident_core *core = turn->core;
-    const uint64_t renewal_ms = core->order.lease_ms / RENEWALS;
+    const uint64_t renewal_ms = core->instruction.lease_ms / RENEWALS;
 
     /*
      * Ask again after one renewal's time at the latest, because the holder may
@@ -378,10 +382,10 @@ static void ask_again(const struct turn *turn)
     note_backing(turn, false);
     /*
      * A request that no majority answers blocks this process for a whole lease.
-     * Pause before the next one, or the step's order would wait behind it.
+     * Pause before the next one, or the step's instruction would wait behind it.
      */
     if (turn->now_ms - core->lease.asked_ms > 2 * renewal_ms)
-        core->lease.due_ms = turn->now_ms + earlier(renewal_ms, ORDER_MS);
+        core->lease.due_ms = turn->now_ms + earlier(renewal_ms, INSTRUCTION_MS);
 }
 
 static void lose_backing(const struct turn *turn)
@@ -395,7 +399,7 @@ static void lose_backing(const struct turn *turn)
 static void lapse(const struct turn *turn)
 {
     struct resident_core *core = turn->core;
-    const uint64_t longest_ms = core->order.configured_ms * STEP_LONGEST;
+    const uint64_t longest_ms = core->instruction.configured_ms * STEP_LONGEST;
 
     if (!turn->event->filter.enforced) {
         lose_backing(turn);
@@ -451,7 +455,7 @@ static void end_job(const struct turn *turn, struct resident_job *job)
 static bool is_unwanted(const struct resident_core *core)
 {
     return core->simulation.forbids && core->simulation.term != 0 &&
-           core->simulation.term == core->order.term;
+           core->simulation.term == core->instruction.term;
 }
 
 static void start_step(const struct turn *turn)
@@ -495,25 +499,25 @@ static void start_due_job(const struct turn *turn)
 static void plan_next_step(const struct turn *turn)
 {
     struct resident_core *core = turn->core;
-    const struct step_order *order = turn->event->order;
-    bool answered = order->final || order->again;
+    const struct step_instruction *instruction = turn->event->instruction;
+    bool answered = instruction->final || instruction->again;
 
-    if (order->applying)
+    if (instruction->applying)
         core->step.pause_ms = earlier(core->step.pause_ms, SETTLED_MS);
-    if (order->again)
+    if (instruction->again)
         want_later(turn, &core->step);
-    else if (order->final)
+    else if (instruction->final)
         core->step.pause_ms = AGAIN_MS;
     /*
      * The standby has just begun to follow. Its own changes of the record would
      * start the next step at once, while commits are waiting for it to connect.
      * So that step is put off.
      */
-    if (order->followed && !core->last_step.followed &&
+    if (instruction->followed && !core->last_step.followed &&
         !core->last_step.ending && (core->facts & STEP_VACANT) == 0)
         core->step.due_ms = turn->now_ms + FOLLOW_MS;
     if (answered)
-        core->last_step.followed = order->followed;
+        core->last_step.followed = instruction->followed;
     core->step.phase = answered ? RESIDENT_HAS_ANSWERED : RESIDENT_RUNS;
 }
 
@@ -543,7 +547,7 @@ static void on_tick(const struct turn *turn)
     struct resident_core *core = turn->core;
 
     note_fitness(turn);
-    if (!core->order.wanted && core->order.final &&
+    if (!core->instruction.wanted && core->instruction.final &&
         core->step.phase == RESIDENT_WAITS && !turn->event->filter.enforced) {
         emit(turn, RESIDENT_EXIT, 0);
     } else if (core->lease.due_ms <= turn->now_ms) {
@@ -609,24 +613,25 @@ static void on_grant(const struct turn *turn)
     emit(turn, RESIDENT_END_RENEWAL, 0);
 }
 
-static void on_order(const struct turn *turn)
+static void on_instruction(const struct turn *turn)
 {
     struct resident_core *core = turn->core;
-    struct step_order order = *turn->event->order;
+    struct step_instruction instruction = *turn->event->instruction;
     enum resident_state before = core->state;
 
     plan_next_step(turn);
     core->last_step.prepares_until_ms =
-        order.prepares ? turn->now_ms + STEP_PREPARE_MS : 0;
-    if (order.counted)
+        instruction.prepares ? turn->now_ms + STEP_PREPARE_MS : 0;
+    if (instruction.counted)
         core->facts &= ~(unsigned)STEP_LAPSED;
-    if (order.final)
-        emit(turn, RESIDENT_WATCH_SERVER, (uint64_t)order.server);
-    if (order.order == FAILOVER_KEEP)
+    if (instruction.final)
+        emit(turn, RESIDENT_WATCH_SERVER, (uint64_t)instruction.server);
+    if (instruction.instruction == FAILOVER_KEEP)
         return;
-    fire(turn, order.order == FAILOVER_HOLD && core->last_step.covered
-                   ? VERIFIED
-                   : (enum cause)order.order);
+    fire(turn,
+         instruction.instruction == FAILOVER_HOLD && core->last_step.covered
+             ? VERIFIED
+             : (enum cause)instruction.instruction);
     if (core->state != before)
         core->lease.due_ms = 0;
     /*
@@ -635,26 +640,27 @@ static void on_order(const struct turn *turn)
      * not begin during one that no majority answers.
      */
     if (before == RESIDENT_ACQUIRING && core->state == RESIDENT_PROBING &&
-        order.final) {
-        core->lease.due_ms = turn->now_ms + ORDER_MS;
+        instruction.final) {
+        core->lease.due_ms = turn->now_ms + INSTRUCTION_MS;
         want_step(turn);
     }
     /* A lease that was vacant in an earlier term says nothing about this term's primary. */
-    if (order.term != core->order.term && (core->facts & STEP_VACANT) != 0) {
+    if (instruction.term != core->instruction.term &&
+        (core->facts & STEP_VACANT) != 0) {
         core->facts &= ~(unsigned)STEP_VACANT;
         core->lease.due_ms = 0;
     }
-    if (order.term != core->order.term ||
+    if (instruction.term != core->instruction.term ||
         (core->state == RESIDENT_WATCHING && before != RESIDENT_WATCHING &&
          core->simulation.rank < 0)) {
         core->assessment.pause_ms = SETTLED_MS;
         want_later(turn, &core->assessment);
     }
-    if (order.lease_ms == 0) {
-        order.lease_ms = core->order.lease_ms;
-        order.configured_ms = core->order.configured_ms;
+    if (instruction.lease_ms == 0) {
+        instruction.lease_ms = core->instruction.lease_ms;
+        instruction.configured_ms = core->instruction.configured_ms;
     }
-    core->order = order;
+    core->instruction = instruction;
 }
 
 static void on_step_end(const struct turn *turn)
@@ -721,7 +727,7 @@ static void on_ending(const struct turn *turn)
  */
 static void on_vacancy(const struct turn *turn)
 {
-    const uint64_t ms = turn->core->order.lease_ms;
+    const uint64_t ms = turn->core->instruction.lease_ms;
     uint64_t *heard_ms = &turn->core->lease.heard_ms;
 
     if (turn->core->state != RESIDENT_WATCHING ||
@@ -765,21 +771,21 @@ struct resident_core resident_core_new(uint64_t lease_ms)
 {
     return (struct resident_core){
         .state = RESIDENT_STARTING,
-        .order = {.lease_ms = lease_ms, .configured_ms = lease_ms},
+        .instruction = {.lease_ms = lease_ms, .configured_ms = lease_ms},
         .simulation = {.rank = -1},
         .step = {.due_ms = UINT64_MAX, .pause_ms = AGAIN_MS},
         .assessment = {.pause_ms = SETTLED_MS}};
 }
 
-void resident_core_step(struct resident_core *core,
-                        const struct resident_event *event,
-                        struct resident_effects *effects)
+void resident_core_handle(struct resident_core *core,
+                          const struct resident_event *event,
+                          struct resident_effects *effects)
 {
     static action *const handlers[RESIDENT_EVENTS] = {
         [RESIDENT_ON_TICK] = on_tick,
         [RESIDENT_ON_GRANT] = on_grant,
         [RESIDENT_ON_RENEWED] = on_renewed,
-        [RESIDENT_ON_ORDER] = on_order,
+        [RESIDENT_ON_INSTRUCTION] = on_instruction,
         [RESIDENT_ON_STEP_END] = on_step_end,
         [RESIDENT_ON_ASSESSMENT] = on_assessment,
         [RESIDENT_ON_ASSESSMENT_END] = on_assessment_end,
@@ -791,7 +797,7 @@ void resident_core_step(struct resident_core *core,
         [RESIDENT_ON_WAKE] = want_step};
     const struct turn turn = {core, event, effects, event->now_ms};
 
-    *effects = (struct resident_effects){.scope = core->order.scope};
+    *effects = (struct resident_effects){.scope = core->instruction.scope};
     handlers[event->kind](&turn);
     effects->wake_ms = earlier(
         earlier(core->lease.due_ms, turn.now_ms + longest_sleep_ms(core)),

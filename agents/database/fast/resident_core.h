@@ -1,7 +1,7 @@
 /* resident_core: what the resident process (hotwarm_lease.h) does next, as a pure function.
  *
  * WHAT
- *      event --> resident_core_step --> effects, which the caller performs in their order
+ *      event --> resident_core_handle --> effects, which the caller performs in their order
  *
  *   It makes no system call and reads no clock. hotwarm_lease.c runs it on a node, and
  *   tests/database/residents.c in the model. Some effects are answered by an event; such an
@@ -18,7 +18,7 @@
  *   At most one step runs, and no renewal waits for it.
  *
  * NOT HERE
- *   Which order a step gives: failover_order in failover.h.
+ *   Which instruction a step gives: failover_instruction in failover.h.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_FAST_RESIDENT_CORE_H
 #define HOTWARM_AGENTS_DATABASE_FAST_RESIDENT_CORE_H
@@ -49,7 +49,7 @@ struct resident_event {
         RESIDENT_ON_TICK,    /* at `wake_ms`, and after any other events */
         RESIDENT_ON_GRANT,   /* grant, armed */
         RESIDENT_ON_RENEWED, /* shows the filter as the renewal has left it */
-        RESIDENT_ON_ORDER,   /* order */
+        RESIDENT_ON_INSTRUCTION, /* instruction */
         RESIDENT_ON_STEP_END,
         RESIDENT_ON_ASSESSMENT, /* simulation */
         RESIDENT_ON_ASSESSMENT_END,
@@ -66,7 +66,7 @@ struct resident_event {
     bool unfit; /* in a tick: the node cannot serve (pulse.h) */
     struct step_grant grant;
     bool armed; /* RESIDENT_ARM_FILTER has succeeded */
-    const struct step_order *order;
+    const struct step_instruction *instruction;
     const struct simulation *simulation;
 };
 
@@ -112,7 +112,8 @@ struct resident_job {
 /* Only resident_core.c writes it. */
 struct resident_core {
     enum resident_state state;
-    struct step_order order; /* the last one, except FAILOVER_KEEP */
+    struct step_instruction
+        instruction; /* the last one, except FAILOVER_KEEP */
     struct simulation simulation;
     struct {
         uint64_t due_ms, asked_ms, valid_until_ms;
@@ -139,8 +140,8 @@ struct resident_core {
 struct resident_core resident_core_new(uint64_t lease_ms);
 
 /* Replaces *effects. */
-void resident_core_step(struct resident_core *core,
-                        const struct resident_event *event,
-                        struct resident_effects *effects);
+void resident_core_handle(struct resident_core *core,
+                          const struct resident_event *event,
+                          struct resident_effects *effects);
 
 #endif

@@ -45,7 +45,7 @@ enum {
 struct step {
     struct action action;
     struct failover_lease lease;
-    struct step_order order;
+    struct step_instruction instruction;
     unsigned facts;
     const char *packet_filter_trouble;
     uint64_t others_until_ms, linger_until_ms;
@@ -224,7 +224,8 @@ static void count_alarm(struct step *step, uint64_t waited_ms)
 {
     struct record_store_conn *store = &step->action.store;
     const char *key = GROUP_KEY(store, ALARMS_KEY, NULL);
-    const struct step_order counted = {.order = FAILOVER_KEEP, .counted = true};
+    const struct step_instruction counted = {.instruction = FAILOVER_KEEP,
+                                             .counted = true};
 
     if ((step->facts & STEP_LAPSED) == 0)
         return;
@@ -251,8 +252,8 @@ static bool linger(void *context, const char *primary)
 
     if (step->linger_until_ms == 0) {
         step->linger_until_ms = ocf_now_ms() + LINGER_MS;
-        step->order.order = FAILOVER_IDLE;
-        say(&step->order, sizeof step->order);
+        step->instruction.instruction = FAILOVER_IDLE;
+        say(&step->instruction, sizeof step->instruction);
         role_tell_vacancy(step->action.ocf, primary);
     }
     poll(NULL, 0, LINGER_PAUSE_MS);
@@ -271,14 +272,14 @@ static sigset_t prepared_signal(void)
 static void prepare(void *context)
 {
     struct step *step = context;
-    struct step_order order = step->order;
+    struct step_instruction instruction = step->instruction;
     const sigset_t signals = prepared_signal();
 
     sigprocmask(SIG_BLOCK, &signals, NULL);
     step->prepares = true;
-    order.order = FAILOVER_PROBE;
-    order.prepares = true;
-    say(&order, sizeof order);
+    instruction.instruction = FAILOVER_PROBE;
+    instruction.prepares = true;
+    say(&instruction, sizeof instruction);
 }
 
 static bool is_prepared(void *context, bool waits)
@@ -301,9 +302,9 @@ static void watch(void *context, uint64_t term)
 {
     struct step *step = context;
 
-    step->order.order = FAILOVER_WATCH;
-    step->order.term = term;
-    say(&step->order, sizeof step->order);
+    step->instruction.instruction = FAILOVER_WATCH;
+    step->instruction.term = term;
+    say(&step->instruction, sizeof step->instruction);
 }
 
 /* Logs, and keeps for the tool, why the primary has no lease. */
@@ -318,12 +319,12 @@ static void explain(struct step *step, const struct record *record)
     const struct redisReply *reply;
 
     /* The filter may yet fail. */
-    if (why == NULL && step->order.wanted && !record_is_leased(record))
+    if (why == NULL && step->instruction.wanted && !record_is_leased(record))
         return;
-    if (why == NULL || !step->order.wanted)
+    if (why == NULL || !step->instruction.wanted)
         why = "";
     reply = GROUP_ASK(&action->store, "GETSET", key, why);
-    if (reply != NULL && step->order.wanted &&
+    if (reply != NULL && step->instruction.wanted &&
         (reply->str == NULL || strcmp(reply->str, why) != 0))
         ocf_log(action->ocf, LOG_NOTICE, "%s%s",
                 *why != '\0' ? "a failover has to wait for Pacemaker: "
@@ -335,7 +336,7 @@ static void explain(struct step *step, const struct record *record)
 static void note_watch(struct step *step)
 {
     struct action *action = &step->action;
-    bool watches = step->order.order == FAILOVER_WATCH &&
+    bool watches = step->instruction.instruction == FAILOVER_WATCH &&
                    (step->facts & STEP_UNRANKED) == 0;
 
     GROUP_ASK(&action->store, "SET",
@@ -344,16 +345,17 @@ static void note_watch(struct step *step)
 }
 
 /* False: the record cannot be read. */
-static bool find_order(struct step *step, struct record *record)
+static bool find_instruction(struct step *step, struct record *record)
 {
     struct action *action = &step->action;
 
     action->store.deadline_ms = ocf_now_ms() + RECORD_MS;
     if (record_store_group.read(&action->store, record) != 0)
         return false;
-    step->order.order = failover_order(&action->failover, record, &step->lease);
-    step->order.term = record->term;
-    step->order.replaced =
+    step->instruction.instruction =
+        failover_instruction(&action->failover, record, &step->lease);
+    step->instruction.term = record->term;
+    step->instruction.replaced =
         record->ending || !record_is_primary(record, action->self);
     return true;
 }
@@ -361,7 +363,7 @@ static bool find_order(struct step *step, struct record *record)
 static void find_scope(struct step *step)
 {
     const struct ocf *ocf = step->action.ocf;
-    char *scope = step->order.scope;
+    char *scope = step->instruction.scope;
     const struct database_kind *kind = step->action.kind;
     unsigned ports[2];
     char others[DATABASE_PORTS_BYTES] = "";
@@ -394,32 +396,33 @@ static void begin(struct step *step, struct ocf *ocf)
     step->packet_filter_trouble = rest + strspn(rest, " ");
     if (step->action.store.health_lasts_ms < HEALTH_MS)
         step->action.store.health_lasts_ms = HEALTH_MS;
-    step->order.wanted = fast_is_wanted(ocf);
+    step->instruction.wanted = fast_is_wanted(ocf);
     find_scope(step);
     if (!ocf_good(ocf, DATABASE_LEASE))
         step->packet_filter_trouble =
             "failover_timeout must be from 200ms to 5s";
-    step->lease = (struct failover_lease){
-        .managed = (step->facts & STEP_MANAGED) != 0,
-        .wanted = step->order.wanted && *step->packet_filter_trouble == '\0',
-        .backed = (step->facts & STEP_BACKED) != 0,
-        .filtered = (step->facts & STEP_FILTERED) != 0,
-        .closed = (step->facts & STEP_CLOSED) != 0,
-        .vacant = (step->facts & STEP_VACANT) != 0,
-        .forbidden = (step->facts & STEP_UNWANTED) != 0,
-        .has_role = role_is_held(ocf),
-        .can_serve = can_serve,
-        .is_stalled = is_stalled,
-        .take = take_lease,
-        .assume_role = assume_role,
-        .resign = resign,
-        .prepare = prepare,
-        .is_prepared = is_prepared,
-        .watch = watch,
-        .pause = pause_for_others,
-        .linger = linger,
-        .note_routine = turn_yield,
-        .context = step};
+    step->lease =
+        (struct failover_lease){.managed = (step->facts & STEP_MANAGED) != 0,
+                                .wanted = step->instruction.wanted &&
+                                          *step->packet_filter_trouble == '\0',
+                                .backed = (step->facts & STEP_BACKED) != 0,
+                                .filtered = (step->facts & STEP_FILTERED) != 0,
+                                .closed = (step->facts & STEP_CLOSED) != 0,
+                                .vacant = (step->facts & STEP_VACANT) != 0,
+                                .forbidden = (step->facts & STEP_UNWANTED) != 0,
+                                .has_role = role_is_held(ocf),
+                                .can_serve = can_serve,
+                                .is_stalled = is_stalled,
+                                .take = take_lease,
+                                .assume_role = assume_role,
+                                .resign = resign,
+                                .prepare = prepare,
+                                .is_prepared = is_prepared,
+                                .watch = watch,
+                                .pause = pause_for_others,
+                                .linger = linger,
+                                .note_routine = turn_yield,
+                                .context = step};
 }
 
 /* --- the step --- */
@@ -474,9 +477,9 @@ static bool work(struct step *step, const struct record *record, bool promoted)
     const struct failover_sequel sequel =
         failover_step_sequel(failover, record, result);
 
-    step->order.again = sequel.again;
-    step->order.followed = sequel.followed;
-    step->order.applying = sequel.applying;
+    step->instruction.again = sequel.again;
+    step->instruction.followed = sequel.followed;
+    step->instruction.applying = sequel.applying;
     return sequel.concluded && (!has_news || role_is_held(action->ocf) ||
                                 role_tell(action->ocf, ROLE_LOST));
 }
@@ -503,34 +506,35 @@ static void run_with_turn(struct step *step, struct record *record)
     step->lease.has_role = role_is_held(action->ocf);
     program_look(action->ocf, &program);
     if (program.state == PROGRAM_STOPPED) {
-        step->order.order = FAILOVER_BARRED;
-        say(&step->order, sizeof step->order);
-        step->order.order =
+        step->instruction.instruction = FAILOVER_BARRED;
+        say(&step->instruction, sizeof step->instruction);
+        step->instruction.instruction =
             role_tell(action->ocf, ROLE_LOST) ? FAILOVER_IDLE : FAILOVER_BARRED;
-        step->order.final = true;
-        if (step->order.order == FAILOVER_IDLE && program.answered)
+        step->instruction.final = true;
+        if (step->instruction.instruction == FAILOVER_IDLE && program.answered)
             failover_vacate(&action->failover, &step->lease);
         incident_note_closing(action->ocf, "its server has ended");
         if (!is_reported(step, record))
             report_crash(action);
     } else if (program.state != PROGRAM_RUNS) {
-        step->order.order = FAILOVER_BARRED;
-        step->order.again = true;
+        step->instruction.instruction = FAILOVER_BARRED;
+        step->instruction.again = true;
     } else if (!work(step, record, program.promoted) ||
-               !find_order(step, record)) {
-        step->order.order = FAILOVER_KEEP;
-        step->order.again = true;
+               !find_instruction(step, record)) {
+        step->instruction.instruction = FAILOVER_KEEP;
+        step->instruction.again = true;
     } else {
         if (record_is_primary(record, action->self))
             explain(step, record);
         if (!record->ending && *record_successor(record) == '\0')
             note_watch(step);
-        step->order.lease_ms = lease_ms(step);
-        step->order.configured_ms =
+        step->instruction.lease_ms = lease_ms(step);
+        step->instruction.configured_ms =
             (uint64_t)ocf_number(action->ocf, DATABASE_LEASE);
-        step->order.final = true;
+        step->instruction.final = true;
         program_look(action->ocf, &program);
-        step->order.server = program.state == PROGRAM_RUNS ? program.pid : 0;
+        step->instruction.server =
+            program.state == PROGRAM_RUNS ? program.pid : 0;
     }
 }
 
@@ -574,17 +578,20 @@ static bool would_hang(const struct step *step)
 static bool is_backing_outdated(const struct step *step, uint64_t waited_ms)
 {
     return step->lease.closed && step->lease.backed &&
-           step->order.order == FAILOVER_HOLD && waited_ms > BACKING_MS;
+           step->instruction.instruction == FAILOVER_HOLD &&
+           waited_ms > BACKING_MS;
 }
 
 /* What must not wait for the turn. */
-static void give_urgent_order(struct step *step, const struct record *record)
+static void give_urgent_instruction(struct step *step,
+                                    const struct record *record)
 {
-    if (!failover_urgent_order(&step->action.failover, record, &step->lease,
-                               would_hang(step), &step->order.order))
+    if (!failover_urgent_instruction(&step->action.failover, record,
+                                     &step->lease, would_hang(step),
+                                     &step->instruction.instruction))
         return;
-    say(&step->order, sizeof step->order);
-    if (step->order.order == FAILOVER_IDLE)
+    say(&step->instruction, sizeof step->instruction);
+    if (step->instruction.instruction == FAILOVER_IDLE)
         step->facts &= ~(unsigned)STEP_FILTERED;
 }
 
@@ -602,8 +609,8 @@ int step_run(struct ocf *ocf)
     turn_yield(true);
     const uint64_t asked_ms = ocf_now_ms();
 
-    if (find_order(&step, &record))
-        give_urgent_order(&step, &record);
+    if (find_instruction(&step, &record))
+        give_urgent_instruction(&step, &record);
     if (record.ending || record_is_primary(&record, step.action.self))
         turn_yield(false);
     if ((step.facts & STEP_CLOSED) != 0)
@@ -615,12 +622,13 @@ int step_run(struct ocf *ocf)
         take_turn(&step, &record)) {
         run_with_turn(&step, &record);
     } else {
-        step.order.order = FAILOVER_KEEP;
-        step.order.again = true;
+        step.instruction.instruction = FAILOVER_KEEP;
+        step.instruction.again = true;
     }
-    say(&step.order, sizeof step.order);
+    say(&step.instruction, sizeof step.instruction);
     /* An address that has just joined has started this step, and the next monitor may be seconds away. */
-    if (step.order.final && step.order.server != 0 && !record.ending)
+    if (step.instruction.final && step.instruction.server != 0 &&
+        !record.ending)
         dismissal_tend_gate(&step.action);
     ctl_close(step.control);
     action_end(&step.action);

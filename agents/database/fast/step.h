@@ -4,7 +4,7 @@
  *   Everything that may wait for a disk, the replica group or the server runs here, in a
  *   process of its own, so that the lease is renewed meanwhile.
  *
- *      step_run      one round of failover_step. Writes a struct step_order, or several
+ *      step_run      one round of failover_step. Writes a struct step_instruction, or several
  *      step_assess   asks Pacemaker. Writes a struct simulation
  *
  *   Both are started from the resident process' own executable, so the structures go through
@@ -42,8 +42,8 @@ enum { STEP_PREPARE_MS = 150 }; /* how long a planned move waits for that */
 
 enum { STEP_LONGEST = 3 }; /* times failover_timeout, after false alarms */
 
-struct step_order {
-    enum failover_order order;
+struct step_instruction {
+    enum failover_instruction instruction;
     bool wanted;   /* failover=fast */
     bool final;    /* the step has done its work */
     bool counted;  /* no later step may count STEP_LAPSED */

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agents/database/flow/failover_steps.h"
+#include "agents/database/flow/failover_parts.h"
 #include "agents/database/rules/members.h"
 #include "agents/database/rules/needed.h"
 #include "agents/database/rules/node_list.h"

@@ -261,7 +261,7 @@ bool failover_site_report(struct failover *failover, struct site_report *own);
 bool failover_site_call(struct failover *failover);
 
 /* What the resident process is to do about the lease, and the filter that enforces it. */
-enum failover_order {
+enum failover_instruction {
     FAILOVER_KEEP = 0, /* as before */
     FAILOVER_IDLE,     /* neither lease nor filter */
     FAILOVER_WATCH,    /* no filter; take the lease when it is vacant */
@@ -299,12 +299,12 @@ struct failover_lease {
     void (*prepare)(void *context);
     /* Whether it has done so; then `filtered` and `backed` are set. `waits`: for a moment. */
     bool (*is_prepared)(void *context, bool waits);
-    /* Orders FAILOVER_WATCH before the step ends. */
+    /* Instructions FAILOVER_WATCH before the step ends. */
     void (*watch)(void *context, uint64_t term);
     /* Waits a moment for other nodes. False: the step has waited long enough. */
     bool (*pause)(void *context);
     /* On an isolated standby: waits a moment for another node to replace `primary`. False: long
-     * enough. It orders FAILOVER_IDLE, and tells balancers that `primary` is down. */
+     * enough. It instructions FAILOVER_IDLE, and tells balancers that `primary` is down. */
     bool (*linger)(void *context, const char *primary);
     /* Whether the rest of the step is a standby's monitor, and may be interrupted. May be NULL. */
     void (*note_routine)(bool is);
@@ -320,10 +320,10 @@ enum failover_result failover_step(struct failover *failover, bool promoted,
 bool failover_step_has_news(const struct failover *failover,
                             enum failover_result result);
 
-/* What a step tells the resident process, besides the order. */
+/* What a step tells the resident process, besides the instruction. */
 struct failover_sequel {
     bool
-        concluded; /* else the node's role may be out of date: keep the last order, and repeat the step */
+        concluded; /* else the node's role may be out of date: keep the last instruction, and repeat the step */
     bool again;    /* another step is needed soon */
     bool followed; /* the standby is connecting to a primary */
     bool
@@ -341,16 +341,16 @@ bool failover_has_role(const struct failover *failover, bool promoted,
                        bool had);
 
 /* From a record that was read during the step. */
-enum failover_order failover_order(const struct failover *failover,
-                                   const struct record *record,
-                                   const struct failover_lease *lease);
+enum failover_instruction failover_instruction(
+    const struct failover *failover, const struct record *record,
+    const struct failover_lease *lease);
 
-/* Whether clients or a successor wait for that *order, so that it precedes the step's turn. It may then have
- * changed, and *lease is as the order leaves it. `stalled`: the server hangs behind the filter. */
-bool failover_urgent_order(const struct failover *failover,
-                           const struct record *record,
-                           struct failover_lease *lease, bool stalled,
-                           enum failover_order *order);
+/* Whether clients or a successor wait for that *instruction, so that it precedes the step's turn. It may then have
+ * changed, and *lease is as the instruction leaves it. `stalled`: the server hangs behind the filter. */
+bool failover_urgent_instruction(const struct failover *failover,
+                                 const struct record *record,
+                                 struct failover_lease *lease, bool stalled,
+                                 enum failover_instruction *instruction);
 
 /* For a step whose server has ended, and whose node has given up the role. If it was a primary without a
  * lease, the record now says that it serves only under one. So a standby goes ahead. */

@@ -1,9 +1,9 @@
-/* failover_copy: asking for a whole copy, and sending one. See failover_steps.h. */
+/* failover_copy: asking for a whole copy, and sending one. See failover_parts.h. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "agents/database/flow/failover_steps.h"
+#include "agents/database/flow/failover_parts.h"
 
 /* Names a donor for the copy in the record, or another one if the first is gone. */
 static enum failover_result ask_for_copy(struct failover *failover,

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agents/database/flow/failover_steps.h"
+#include "agents/database/flow/failover_parts.h"
 
 static bool is_ready(const struct failover *failover,
                      const struct fitness_view *view, const char *name)
@@ -421,7 +421,7 @@ static enum failover_result go_ahead(struct situation *now)
              !is_report_late(failover, old, &record));
     if (result == FAILOVER_WAITS && !needs_lease)
         decline(failover, &tried);
-    /* The call updates `filtered` and `backed` if the filter has come meanwhile. The step's order depends on them. */
+    /* The call updates `filtered` and `backed` if the filter has come meanwhile. The step's instruction depends on them. */
     lease->is_prepared(lease->context, false);
     return result;
 }
@@ -492,7 +492,7 @@ static bool is_closed_needlessly(struct situation *now)
 {
     return lease_of(now)->closed &&
            failover_read_record(now->failover, &now->record) == 0 &&
-           failover_order(now->failover, &now->record, lease_of(now)) ==
+           failover_instruction(now->failover, &now->record, lease_of(now)) ==
                FAILOVER_PROBE;
 }
 

@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "agents/database/flow/failover_steps.h"
+#include "agents/database/flow/failover_parts.h"
 #include "agents/database/rules/needed.h"
 #include "agents/database/rules/node_list.h"
 
@@ -105,9 +105,9 @@ bool failover_may_succeed(const struct failover *failover,
            failover_successor(failover, record) == FAILOVER_ANOTHER_NODE;
 }
 
-enum failover_order failover_order(const struct failover *failover,
-                                   const struct record *record,
-                                   const struct failover_lease *lease)
+enum failover_instruction failover_instruction(
+    const struct failover *failover, const struct record *record,
+    const struct failover_lease *lease)
 {
     const struct record_node *own = record_get(record, failover->self);
 
@@ -128,31 +128,32 @@ enum failover_order failover_order(const struct failover *failover,
                                                        : FAILOVER_IDLE;
 }
 
-static bool is_order_urgent(const struct failover *failover,
-                            const struct record *record,
-                            const struct failover_lease *lease)
+static bool is_instruction_urgent(const struct failover *failover,
+                                  const struct record *record,
+                                  const struct failover_lease *lease)
 {
-    const enum failover_order order = failover_order(failover, record, lease);
+    const enum failover_instruction instruction =
+        failover_instruction(failover, record, lease);
 
     /* A primary with neither has lost its server. */
-    if (order == FAILOVER_HOLD)
+    if (instruction == FAILOVER_HOLD)
         return record_is_leased(record) && (lease->filtered || lease->has_role);
-    return order == FAILOVER_BARRED ||
+    return instruction == FAILOVER_BARRED ||
            failover_has_handed_over(failover, record);
 }
 
-bool failover_urgent_order(const struct failover *failover,
-                           const struct record *record,
-                           struct failover_lease *lease, bool stalled,
-                           enum failover_order *order)
+bool failover_urgent_instruction(const struct failover *failover,
+                                 const struct record *record,
+                                 struct failover_lease *lease, bool stalled,
+                                 enum failover_instruction *instruction)
 {
     /* The stalled target of a move would go on competing for the lease. */
     if (stalled && !record_is_primary(record, failover->self))
-        *order = FAILOVER_BARRED;
-    else if (!is_order_urgent(failover, record, lease))
+        *instruction = FAILOVER_BARRED;
+    else if (!is_instruction_urgent(failover, record, lease))
         return false;
     /* FAILOVER_IDLE removes the filter, so the rest of this step must not let the record rely on it. */
-    if (*order == FAILOVER_IDLE)
+    if (*instruction == FAILOVER_IDLE)
         lease->filtered = lease->backed = false;
     return true;
 }

@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "agents/database/flow/failover_steps.h"
+#include "agents/database/flow/failover_parts.h"
 #include "agents/database/rules/members.h"
 
 /* Whether this node goes ahead in a planned move. If it cannot keep what Pacemaker's promotion would keep, such as

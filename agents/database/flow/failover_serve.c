@@ -1,5 +1,5 @@
 /* failover_serve: a writable primary keeps the record's members up to date. See failover.h. */
-#include "agents/database/flow/failover_steps.h"
+#include "agents/database/flow/failover_parts.h"
 #include "agents/database/rules/members.h"
 
 bool failover_note_first_write(struct record *record, const char *self,

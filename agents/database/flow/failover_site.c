@@ -1,9 +1,9 @@
-/* failover_site: what the promoted node does about a second site (site.h). See failover_steps.h. */
+/* failover_site: what the promoted node does about a second site (site.h). See failover_parts.h. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "agents/database/flow/failover_steps.h"
+#include "agents/database/flow/failover_parts.h"
 #include "agents/database/rules/members.h"
 
 static enum failover_result waits(struct failover *failover, const char *why)

@@ -67,7 +67,7 @@
 #define ORDER_HOLDER_KEY "hotwarm:order-holder:%s"
 #define ORDER_ANSWER_KEY "hotwarm:order-answer:%s:%s"
 #define ORDER_CHANNEL "hotwarm:orders:%s"
-/* hotwarm-order: that node performs a step of the holder; it expires within seconds. */
+/* hotwarm-order: that node performs a task of the holder; it expires within seconds. */
 #define ORDER_BUSY_KEY "hotwarm:order-busy:%s:%s"
 /* mysql/replication/lockout: the addresses from which that node replicates. */
 #define ADDRESSES_KEY "hotwarm:addresses:%s:%s"

@@ -22,7 +22,7 @@
 #include "agents/database/mysql/session.h"
 #include "agents/database/mysql/start.h"
 #include "agents/database/node/pooler.h"
-#include "agents/database/order/drill_step.h"
+#include "agents/database/order/drill_task.h"
 #include "agents/database/runtime/disk.h"
 #include "agents/database/server/unit.h"
 #include "agents/database/server/unmanaged.h"
@@ -176,8 +176,8 @@ static int check(const struct ocf *ocf)
     return OCF_SUCCESS;
 }
 
-static const struct order_step *const orders[] = {mysql_reconfigure_steps,
-                                                  drill_steps, NULL};
+static const struct order_task *const orders[] = {mysql_reconfigure_tasks,
+                                                  drill_tasks, NULL};
 
 static const struct database_kind kind = {
     .driver = &mysql_driver,

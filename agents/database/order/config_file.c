@@ -12,7 +12,7 @@
 #include "agents/common/as_user.h"
 #include "agents/common/runfile.h"
 #include "agents/database/order/config_secret.h"
-#include "agents/database/order/order_step.h"
+#include "agents/database/order/order_task.h"
 #include "lib/rootpath.h"
 
 #define NEW ".hotwarm-new"
@@ -38,7 +38,7 @@ int config_file_read(struct config_file *file)
     if (rc == 0 && strlen(buf_text(&file->text)) != file->text.len)
         rc = EILSEQ;
     return rc != 0 &&
-           ORDER_STEP_FAIL("cannot read %s: %s", file->path, strerror(rc));
+           ORDER_TASK_FAIL("cannot read %s: %s", file->path, strerror(rc));
 }
 
 /* Whether only root's links lead from the given path to that file in `dir`. */
@@ -111,7 +111,7 @@ int config_file_write(const struct config_file *file, const char *suffix,
     if (dir >= 0)
         close(dir);
     return rc != 0 &&
-           ORDER_STEP_FAIL("cannot replace %s: %s", file->real, strerror(rc));
+           ORDER_TASK_FAIL("cannot replace %s: %s", file->real, strerror(rc));
 }
 
 void config_file_split(const char *text, struct argv *lines)
@@ -132,13 +132,13 @@ int config_file_capture(uid_t uid, const char *input, const char *const *argv,
 
     fflush(stdout);
     if (fd >= 0 && own >= 0 && dup2(fd, STDOUT_FILENO) >= 0) {
-        rc = order_step_run(uid, input, argv);
+        rc = order_task_run(uid, input, argv);
         dup2(own, STDOUT_FILENO);
         lseek(fd, 0, SEEK_SET);
         for (ssize_t len; (len = read(fd, bytes, sizeof bytes)) > 0;)
             buf_bytes(output, bytes, (size_t)len);
     } else {
-        order_step_say("cannot run %s: %s", *argv, strerror(errno));
+        order_task_say("cannot run %s: %s", *argv, strerror(errno));
     }
     if (fd >= 0)
         close(fd);

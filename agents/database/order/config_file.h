@@ -25,7 +25,7 @@ struct config_file {
     struct buf text;
 };
 
-/* These two return 0, or fail as a step does (order_step.h). The second writes `real` and the suffix,
+/* These two return 0, or fail as a task does (order_task.h). The second writes `real` and the suffix,
  * durably and at once; or removes that, if `text` is NULL. */
 int config_file_read(struct config_file *file);
 int config_file_write(const struct config_file *file, const char *suffix,
@@ -33,7 +33,7 @@ int config_file_write(const struct config_file *file, const char *suffix,
 
 void config_file_split(const char *text, struct argv *lines);
 
-/* As order_step_run, but appends the program's output. */
+/* As order_task_run, but appends the program's output. */
 int config_file_capture(uid_t uid, const char *input, const char *const *argv,
                         struct buf *output);
 

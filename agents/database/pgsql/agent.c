@@ -13,7 +13,7 @@
 #include "agents/common/paths.h"
 #include "agents/database/actions/database.h"
 #include "agents/database/node/pooler.h"
-#include "agents/database/order/drill_step.h"
+#include "agents/database/order/drill_task.h"
 #include "agents/database/pgsql/commands/handback.h"
 #include "agents/database/pgsql/commands/reconfigure.h"
 #include "agents/database/pgsql/commands/upgrade.h"
@@ -273,9 +273,9 @@ static void name_unit(const struct ocf *ocf, struct unit *unit)
              ocf_text(ocf, PGSQL_PGDBA), paths.data);
 }
 
-static const struct order_step *const orders[] = {
-    pgsql_reconfigure_steps, drill_steps, pgsql_upgrade_steps,
-    pgsql_backup_steps,      NULL,
+static const struct order_task *const orders[] = {
+    pgsql_reconfigure_tasks, drill_tasks, pgsql_upgrade_tasks,
+    pgsql_backup_tasks,      NULL,
 };
 
 static const struct database_kind kind = {.driver = &pgsql_driver,

@@ -39,7 +39,7 @@ struct worker {
     int fd;
     bool hastened, watched;
     uint64_t asked_ms, proven_ms;
-    uint64_t since_ms; /* as for judgement_step */
+    uint64_t since_ms; /* as for judgement_update */
 };
 
 struct beat {
@@ -276,7 +276,7 @@ static void judge(struct beat *beat)
                                                  : disk->proven_ms,
                                 .unlinked = beat->unlinked_ms != 0};
 
-    sheet.view = judgement_step(&beat->judgement, sheet.judged_ms, since_ms);
+    sheet.view = judgement_update(&beat->judgement, sheet.judged_ms, since_ms);
     sheet.since_ms = since_ms[sheet.view.fault];
     if (sheet.view.fault == PULSE_DISK)
         snprintf(sheet.why, sizeof sheet.why,

@@ -10,7 +10,7 @@
 #include "agents/agents.h"
 #include "agents/database/actions/database.h"
 #include "agents/database/node/pooler.h"
-#include "agents/database/order/drill_step.h"
+#include "agents/database/order/drill_task.h"
 #include "agents/database/redis/commands/handback.h"
 #include "agents/database/redis/commands/reconfigure.h"
 #include "agents/database/redis/copy/old_data.h"
@@ -115,8 +115,8 @@ static const char *clash(const struct ocf *ocf, size_t *param)
                : pooler_clash(ocf, param);
 }
 
-static const struct order_step *const orders[] = {redis_reconfigure_steps,
-                                                  drill_steps, NULL};
+static const struct order_task *const orders[] = {redis_reconfigure_tasks,
+                                                  drill_tasks, NULL};
 
 static const struct database_kind kind = {.driver = &redis_driver,
                                           .handback = &redis_handback,

@@ -37,6 +37,6 @@ driver_sources += \
 	agents/database/redis/server/refusal.c agents/database/redis/server/refusal.h \
 	agents/database/redis/server/rename.c agents/database/redis/server/rename.h \
 	agents/database/redis/server/tls.c agents/database/redis/server/tls.h \
-	agents/database/redis/server/trial.c agents/database/redis/server/trial.h \
+	agents/database/redis/server/rehearsal.c agents/database/redis/server/rehearsal.h \
 	agents/database/redis/session.c agents/database/redis/session.h \
 	agents/database/redis/start.c agents/database/redis/start.h

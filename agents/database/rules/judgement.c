@@ -20,8 +20,8 @@ static bool is_unfit(const struct judgement *judgement, enum pulse_fault fault)
            (fault == PULSE_LINK ? LINK_UNFIT_MS : judgement->timeout_ms);
 }
 
-struct pulse_view judgement_step(struct judgement *judgement, uint64_t now_ms,
-                                 const uint64_t since_ms[PULSE_FAULTS])
+struct pulse_view judgement_update(struct judgement *judgement, uint64_t now_ms,
+                                   const uint64_t since_ms[PULSE_FAULTS])
 {
     uint64_t passed_ms = now_ms - judgement->now_ms;
     struct pulse_view view = {.fault = PULSE_WELL};

@@ -43,7 +43,7 @@ struct judgement {
 };
 
 /* `since_ms`: when each probe began or last saw progress; 0: it does not wait. */
-struct pulse_view judgement_step(struct judgement *judgement, uint64_t now_ms,
-                                 const uint64_t since_ms[PULSE_FAULTS]);
+struct pulse_view judgement_update(struct judgement *judgement, uint64_t now_ms,
+                                   const uint64_t since_ms[PULSE_FAULTS]);
 
 #endif

@@ -18,7 +18,7 @@
  *   pulse.parameters  pulse          a note: what that process was started with; until that changes
  *   pulse.callback    pulse          all parameters; while it is being started
  *   pulse.login       pulse          a note: when an action last logged in; until the next
- *   drill             drill_step     the client's journal; until the drill ends
+ *   drill             drill_task     the client's journal; until the drill ends
  *   directories       disk_probe     where the server's data is; until that changes
  *   pooler            pooler         the parameters for its commands; until the next command
  *   pooler.held       pooler         a note: until when a pause awaits its demotion; until that

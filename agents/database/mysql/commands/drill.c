@@ -1,7 +1,7 @@
 /* The client and the scratch data of hotwarm drill. */
 #include "agents/database/mysql/server/param.h"
 #include "agents/database/mysql/session.h"
-#include "agents/database/order/drill_step.h"
+#include "agents/database/order/drill_task.h"
 
 /*
  * The drill uses a temporary account. Accounts are replicated, so that proves
@@ -19,12 +19,12 @@ static bool scratch(struct drill_link *link, enum drill_scratch what)
      * standby diverge.
      */
     if (mysql_conn_count(conn, "SELECT @@read_only IN ('0', 'OFF')") != 1)
-        return drill_step_fail(link, "the server is read-only");
+        return drill_task_fail(link, "the server is read-only");
     if (mysql_conn_count(
             conn,
             "SELECT COUNT(*) = 0 FROM information_schema.tables WHERE "
             "table_schema='" DRILL_NAME "' AND table_name<>'writes'") != 1)
-        return drill_step_fail(link, DRILL_NAME " has other tables; move them");
+        return drill_task_fail(link, DRILL_NAME " has other tables; move them");
     if (what == DRILL_CHECK)
         return true;
     bool good = mysql_conn_exec(conn, "SET SESSION sql_log_bin=1") &&
@@ -48,7 +48,7 @@ static bool scratch(struct drill_link *link, enum drill_scratch what)
         mysql_conn_count(conn, "SELECT @@init_connect <> ''") == 1)
         good = mysql_conn_exec(conn,
                                "GRANT CONNECTION ADMIN ON *.* TO " DRILL_NAME);
-    return good || drill_step_fail(link, mysql_conn_error(conn));
+    return good || drill_task_fail(link, mysql_conn_error(conn));
 }
 
 static bool open_conn(struct drill_link *link)
@@ -68,9 +68,9 @@ static bool open_conn(struct drill_link *link)
     if (link->conn == NULL && failure.refusal != 0)
         link->conn = mysql_conn_open(&target, &failure);
     if (link->conn == NULL)
-        return drill_step_fail(link, failure.why);
+        return drill_task_fail(link, failure.why);
     return mysql_conn_exec(link->conn, "SET autocommit=1") ||
-           drill_step_fail(link, mysql_conn_error(link->conn));
+           drill_task_fail(link, mysql_conn_error(link->conn));
 }
 
 static bool query(struct drill_link *link, unsigned number)
@@ -81,7 +81,7 @@ static bool query(struct drill_link *link, unsigned number)
     if (number > 0 ? !mysql_conn_exec(conn, DRILL_INSERT, number)
                    : !mysql_conn_exec(conn, "SELECT number FROM " DRILL_TABLE
                                             " LIMIT 9999999"))
-        return drill_step_fail(link, mysql_conn_error(conn));
+        return drill_task_fail(link, mysql_conn_error(conn));
     for (bool more = number == 0; more; more = mysql_conn_next(conn))
         buf_printf(&link->numbers, "%s ", mysql_conn_text(conn, "number"));
     return true;

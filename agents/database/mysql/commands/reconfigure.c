@@ -62,7 +62,7 @@ static void name_of(const char *line, char name[CONFIG_NAME_BYTES])
 {
     char word[CONFIG_NAME_BYTES];
 
-    config_step_name_of(line, word);
+    config_task_name_of(line, word);
     mysql_option_files_name(word, name);
 }
 
@@ -104,7 +104,7 @@ static void find_place(const struct ocf *ocf, struct config_setting *setting)
 
         name_of(line, name);
         if (*line == '[')
-            ours = config_step_matches(GROUPS, line);
+            ours = config_task_matches(GROUPS, line);
         if (ours && strcmp(name, setting->name) == 0) {
             buf_reset(&setting->place);
             buf_printf(&setting->place, "%s", files.places.words[i]);
@@ -119,7 +119,7 @@ static uint64_t unit_of(const char *value)
     static const char units[] = "kmgtp";
     const char *unit = value + strspn(value, "0123456789");
 
-    if (!config_step_matches("+([0-9])?([kmgtp])", value))
+    if (!config_task_matches("+([0-9])?([kmgtp])", value))
         return 0;
     return *unit == '\0'
                ? 1
@@ -198,7 +198,7 @@ static void judge_choices(struct mysql_conn *conn,
             "information_schema.system_variables WHERE variable_name = %s AND "
             "variable_type IN ('ENUM', 'SET', 'BOOLEAN')",
             mysql_conn_quote(conn, setting->name)) ||
-        config_step_matches(mysql_conn_text(conn, "others"), setting->value))
+        config_task_matches(mysql_conn_text(conn, "others"), setting->value))
         return;
     const char *choices = mysql_conn_text(conn, "choices");
 
@@ -217,7 +217,7 @@ static void judge_choices(struct mysql_conn *conn,
 static bool turns_on(struct config_setting *setting, const char *name)
 {
     return strcmp(setting->name, name) == 0 &&
-           config_step_matches("@(on|1|true)", setting->value) &&
+           config_task_matches("@(on|1|true)", setting->value) &&
            strcmp(buf_text(&setting->running), "ON") != 0;
 }
 
@@ -279,7 +279,7 @@ static void judge_losses(struct mysql_conn *conn,
     const double wanted = atof(setting->value),
                  present = atof(buf_text(&setting->running));
 
-    if (config_step_matches("@(binlog_expire_logs_seconds|expire_logs_days)",
+    if (config_task_matches("@(binlog_expire_logs_seconds|expire_logs_days)",
                             setting->name) &&
         wanted > 0 && (present <= 0 || wanted < present))
         buf_printf(&setting->warning,
@@ -324,7 +324,7 @@ static void judge_value(const struct mysql_session *session,
     const char *name = setting->name, *value = setting->value;
     char word[NAME_MAX + 1], file[NAME_MAX + 4];
 
-    if (config_step_matches("@(*buffer*_size|query_cache_size)", name) &&
+    if (config_task_matches("@(*buffer*_size|query_cache_size)", name) &&
         atof(value) * (double)unit_of(value) >
             (double)sysconf(_SC_PHYS_PAGES) * getpagesize())
         buf_printf(&setting->refusal, "is more than the node's memory");
@@ -336,19 +336,19 @@ static void judge_value(const struct mysql_session *session,
     judge_access(session->conn, setting);
     judge_losses(session->conn, setting);
     judge_time_limit(setting);
-    if (config_step_matches("@(tmpdir|log_error|*_log_file|log_slow_query_file|"
+    if (config_task_matches("@(tmpdir|log_error|*_log_file|log_slow_query_file|"
                             "server_audit_file_path|sql_error_log_filename)",
                             name))
         need_directories(session->ocf, setting);
-    if (config_step_matches("default_@(time_zone|?(tmp_)storage_engine)", name))
+    if (config_task_matches("default_@(time_zone|?(tmp_)storage_engine)", name))
         judge_name(session->conn, setting);
-    if (config_step_matches(
+    if (config_task_matches(
             "@(ssl_@(ca|cert|key)|init_file|file_key_management_filename)",
             name) &&
         *value != '\0')
         need_file(session->ocf, mysql_paths_datadir(session->ocf), value,
                   &setting->refusal);
-    if (!config_step_matches("plugin_load*", name) ||
+    if (!config_task_matches("plugin_load*", name) ||
         !mysql_conn_exec(session->conn, "SELECT @@plugin_dir AS dir"))
         return;
     for (int len; sscanf(value, "%255[^;]%n", word, &len) == 1;
@@ -372,7 +372,7 @@ static void judge(const struct mysql_session *session,
                   struct config_setting *setting)
 {
     const bool mysql = !mysql_conn_is_mariadb(session->conn);
-    bool passed = config_step_matches(AGENTS, setting->name);
+    bool passed = config_task_matches(AGENTS, setting->name);
     char name[CONFIG_NAME_BYTES];
     struct argv options = {0};
 
@@ -390,17 +390,17 @@ static void judge(const struct mysql_session *session,
                   strcmp(name, "plugin_load_add") != 0;
     }
     argv_free(&options);
-    if (config_step_matches("?(super_|tx_|transaction_)read_only",
+    if (config_task_matches("?(super_|tx_|transaction_)read_only",
                             setting->name))
         buf_printf(&setting->refusal,
                    "is set by the agent for each node's role: to keep clients "
                    "from writing, revoke their privileges on the primary");
     else if (passed)
-        config_step_refuse_agents(
+        config_task_refuse_agents(
             setting, " bind_address=bind_address port=replication_port "
                      "socket=socket pid_file=pid log_error=log "
                      "extra_port=admin_port admin_port=admin_port ");
-    else if (refusal != NULL || config_step_matches(OF_DATA, setting->name))
+    else if (refusal != NULL || config_task_matches(OF_DATA, setting->name))
         buf_printf(&setting->refusal, "is not allowed, because %s",
                    refusal != NULL ? refusal->why
                                    : "the existing data depend on it");
@@ -428,15 +428,15 @@ static int look(void *context, struct config_setting *setting)
         return mysql_session_fail(session, "cannot read the settings");
     buf_printf(&setting->running, "%s", mysql_conn_text(conn, "Value"));
     setting->known = *mysql_conn_text(conn, "Variable_name") != '\0' ||
-                     config_step_matches(ONLY_OPTIONS, setting->name);
+                     config_task_matches(ONLY_OPTIONS, setting->name);
     /* The statement changes nothing, and fails in another way for one that is only global. MariaDB counts
      * each user's connections only if it has started with a limit. */
     setting->restarts =
         setting->known &&
         (strcmp(mysql_conn_text(conn, "Variable_name"), setting->name) != 0 ||
-         config_step_matches(AT_START, setting->name) ||
+         config_task_matches(AT_START, setting->name) ||
          (setting->value == NULL &&
-          config_step_matches(DERIVED, setting->name)) ||
+          config_task_matches(DERIVED, setting->name)) ||
          (strcmp(setting->name, "max_user_connections") == 0 &&
           strcmp(buf_text(&setting->running), "0") == 0) ||
          (!mysql_conn_exec(conn, "SET SESSION %s = NULL + 0.5e0",
@@ -447,18 +447,18 @@ static int look(void *context, struct config_setting *setting)
     return 0;
 }
 
-static int write_trial(const struct mysql_session *session, const char *path,
-                       char trial[MYSQL_PATH_BYTES])
+static int write_rehearsal(const struct mysql_session *session,
+                           const char *path, char rehearsal[MYSQL_PATH_BYTES])
 {
-    mysql_paths_file(session->ocf, MYSQL_IN_RUN, EDITED, trial);
-    return !mysql_accepted_write_trial(session, path, EDITED) &&
-           ORDER_STEP_FAIL("cannot write %s", trial);
+    mysql_paths_file(session->ocf, MYSQL_IN_RUN, EDITED, rehearsal);
+    return !mysql_accepted_write_rehearsal(session, path, EDITED) &&
+           ORDER_TASK_FAIL("cannot write %s", rehearsal);
 }
 
 static int try_file(void *context, const char *path, const char *lines)
 {
     struct mysql_session *session = context;
-    char trial[MYSQL_PATH_BYTES], error[LAUNCH_LINE_MAX];
+    char rehearsal[MYSQL_PATH_BYTES], error[LAUNCH_LINE_MAX];
     struct argv overrides = {0};
     int rc = ETIMEDOUT;
 
@@ -466,21 +466,21 @@ static int try_file(void *context, const char *path, const char *lines)
     if (session->conn == NULL)
         session->conn =
             mysql_login_peek(session->ocf, session->database->deadline_ms);
-    /* Only a server knows its plugins. Without one, the start that follows a copy is the trial. */
+    /* Only a server knows its plugins. Without one, the start that follows a copy is the rehearsal. */
     if (session->conn == NULL)
         return 0;
-    if (write_trial(session, path, trial) != 0)
+    if (write_rehearsal(session, path, rehearsal) != 0)
         return 1;
     const bool mysql = !mysql_conn_is_mariadb(session->conn);
 
     if (mysql)
         mysql_overrides_add(session->database, true, &overrides);
     while (rc == ETIMEDOUT)
-        rc = mysql_config_validate(session->ocf, mysql, trial, &overrides,
+        rc = mysql_config_validate(session->ocf, mysql, rehearsal, &overrides,
                                    error);
-    unlink(trial);
+    unlink(rehearsal);
     argv_free(&overrides);
-    return rc != 0 && config_step_fail(NO_START, strchr(error, '[') != NULL
+    return rc != 0 && config_task_fail(NO_START, strchr(error, '[') != NULL
                                                      ? strchr(error, '[')
                                                      : error);
 }
@@ -508,9 +508,9 @@ static int check_format(const char *help)
     add_listed(help, "binlog_format", &values);
     add_listed(help, "transaction_isolation", &values);
     const int rc =
-        config_step_matches("*( )STATEMENT", values.words[0]) &&
-        config_step_matches("*( )READ-*", values.words[1]) &&
-        ORDER_STEP_FAIL(
+        config_task_matches("*( )STATEMENT", values.words[0]) &&
+        config_task_matches("*( )READ-*", values.words[1]) &&
+        ORDER_TASK_FAIL(
             "InnoDB would take no writes with binlog_format=STATEMENT and "
             "transaction_isolation=%s: set binlog_format=ROW",
             values.words[1] + strspn(values.words[1], " "));
@@ -531,7 +531,7 @@ static int check_capacity(const char *help)
 
     argv_free(&values);
     return most > 0 && wanted > most &&
-           ORDER_STEP_FAIL("innodb_io_capacity would be %ju, and "
+           ORDER_TASK_FAIL("innodb_io_capacity would be %ju, and "
                            "innodb_io_capacity_max only %ju: set both",
                            wanted, most);
 }
@@ -541,30 +541,30 @@ static int foresee(void *context, const char *path, const struct argv *names,
                    struct argv *values)
 {
     const struct mysql_session *session = context;
-    char trial[MYSQL_PATH_BYTES], line[LAUNCH_LINE_MAX],
+    char rehearsal[MYSQL_PATH_BYTES], line[LAUNCH_LINE_MAX],
         word[CONFIG_NAME_BYTES + 16];
     struct buf help = {0};
-    int rc = write_trial(session, path, trial);
+    int rc = write_rehearsal(session, path, rehearsal);
 
     for (size_t i = 0; rc == 0 && i < names->count; i++) {
         snprintf(word, sizeof word, "option '%s': ", names->words[i]);
         buf_reset(&help);
         rc = mysql_config_list(session->ocf,
-                               !mysql_conn_is_mariadb(session->conn), trial,
+                               !mysql_conn_is_mariadb(session->conn), rehearsal,
                                word, &help, line);
         if (rc != 0)
-            config_step_fail(NO_START, line);
+            config_task_fail(NO_START, line);
         else if (strstr(line, word) != NULL)
-            rc = config_step_fail("", strstr(line, word));
-        else if (config_step_matches("@(binlog_format|transaction_isolation)",
+            rc = config_task_fail("", strstr(line, word));
+        else if (config_task_matches("@(binlog_format|transaction_isolation)",
                                      names->words[i]))
             rc = check_format(buf_text(&help));
-        else if (config_step_matches("innodb_io_capacity?(_max)",
+        else if (config_task_matches("innodb_io_capacity?(_max)",
                                      names->words[i]))
             rc = check_capacity(buf_text(&help));
         add_listed(buf_text(&help), names->words[i], values);
     }
-    unlink(trial);
+    unlink(rehearsal);
     buf_free(&help);
     return rc;
 }
@@ -596,7 +596,7 @@ static bool follow_start(const struct mysql_session *session, const char *name)
         return mysql_conn_exec(session->conn,
                                "SET GLOBAL optimizer_switch = 'default'") &&
                repeat_lines(session, name);
-    if (!config_step_matches("@(character_set|collation)_server", name))
+    if (!config_task_matches("@(character_set|collation)_server", name))
         return true;
     return (!mysql_paths_option(session->ocf, "character_set_server",
                                 charset) ||
@@ -611,7 +611,7 @@ static int set_one(const struct mysql_session *session, const char *word,
                    struct argv *later)
 {
     struct mysql_conn *conn = session->conn;
-    const char *value = config_step_value_of(word);
+    const char *value = config_task_value_of(word);
     char name[CONFIG_NAME_BYTES], included[MYSQL_PATH_BYTES];
 
     name_of(word, name);
@@ -625,18 +625,18 @@ static int set_one(const struct mysql_session *session, const char *word,
                                (int)strlen(value) - 1, value,
                                (uintmax_t)unit_of(value));
     else if (!done && value != NULL &&
-             config_step_matches("@(?(-)+([0-9.])|true|false)", value))
+             config_task_matches("@(?(-)+([0-9.])|true|false)", value))
         done = mysql_conn_exec(conn, "SET GLOBAL %s = %s", name, value);
     if (!done || !mysql_conn_exec(conn, "SHOW WARNINGS"))
-        return config_step_fail("", mysql_conn_error(conn));
+        return config_task_fail("", mysql_conn_error(conn));
     const uint64_t code = mysql_conn_number(conn, "Code");
 
     if (code == CONFLICT && later != NULL)
         argv_add(later, "%s", word);
     else if (code == CONFLICT || code == ADJUSTED || code == OF_PLUGIN)
-        return config_step_fail("", mysql_conn_text(conn, "Message"));
+        return config_task_fail("", mysql_conn_text(conn, "Message"));
     if (!follow_start(session, name))
-        return config_step_fail("", mysql_conn_error(conn));
+        return config_task_fail("", mysql_conn_error(conn));
     settings_note_applied(session->ocf, name);
     return 0;
 }
@@ -661,7 +661,7 @@ static int confirm(void *context)
         mysql_accepted_is_in_use(((struct mysql_session *)context)->ocf, &why);
 
     if (fails)
-        config_step_fail(NO_START, buf_text(&why));
+        config_task_fail(NO_START, buf_text(&why));
     buf_free(&why);
     return fails;
 }
@@ -682,11 +682,11 @@ static void log_in(void *context, const char *const *words)
                         mysql_conn_is_mariadb(conn) ? "tx" : "transaction");
 
     (void)words;
-    config_step_report("client", answers        ? ""
+    config_task_report("client", answers        ? ""
                                  : conn != NULL ? mysql_conn_error(conn)
                                                 : failure.why);
     if (answers)
-        config_step_report("write", mysql_conn_number(conn, "refuses") == 1
+        config_task_report("write", mysql_conn_number(conn, "refuses") == 1
                                         ? "its transactions are read-only"
                                         : "");
     mysql_conn_close(conn);
@@ -711,7 +711,7 @@ static int run(const struct order_call *call)
                                                 .set = set,
                                                 .confirm = confirm};
 
-    return config_step_run(call, &driver);
+    return config_task_run(call, &driver);
 }
 
-const struct order_step mysql_reconfigure_steps[] = {{"config-*", 2, run}, {0}};
+const struct order_task mysql_reconfigure_tasks[] = {{"config-*", 2, run}, {0}};

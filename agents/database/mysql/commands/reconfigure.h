@@ -2,8 +2,8 @@
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_COMMANDS_RECONFIGURE_H
 #define HOTWARM_AGENTS_DATABASE_MYSQL_COMMANDS_RECONFIGURE_H
 
-#include "agents/database/order/config_step.h"
+#include "agents/database/order/config_task.h"
 
-extern const struct order_step mysql_reconfigure_steps[];
+extern const struct order_task mysql_reconfigure_tasks[];
 
 #endif

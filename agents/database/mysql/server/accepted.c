@@ -36,7 +36,7 @@ static const char KEPT[] = "hotwarm.options-accepted";
  */
 static const char VERDICT[] = "options-verdict", TRIED[] = "options-tried",
                   FAILURE[] = "options-failure", IN_USE[] = "accepted.cnf",
-                  TRIAL[] = "trial.cnf";
+                  REHEARSAL[] = "trial.cnf";
 
 /* The present files, and the kept one. */
 struct options {
@@ -210,7 +210,7 @@ static void blame(const struct options *options, const char *error,
 }
 
 /*
- * Finds the errors that show without a trial run of the server. Leaves `why` as
+ * Finds the errors that show without a rehearsal run of the server. Leaves `why` as
  * it is if there are none.
  */
 static void judge_text(const struct options *options, char why[WHY_BYTES])
@@ -253,12 +253,12 @@ static bool is_of_plugin(const struct argv *plugins, const char *name)
 }
 
 /*
- * Writes the options for a trial. The trial runs without the data, so the
+ * Writes the options for a rehearsal. The rehearsal runs without the data, so the
  * server does not know which plugins are installed, and would reject their
  * options. These get the prefix loose, with which it ignores an unknown option.
  */
-static bool write_trial(const struct options *options, struct mysql_conn *conn,
-                        const char *file)
+static bool write_rehearsal(const struct options *options,
+                            struct mysql_conn *conn, const char *file)
 {
     char name[MYSQL_CONFIG_NAME_BYTES];
     struct argv plugins = {0};
@@ -285,18 +285,18 @@ static bool write_trial(const struct options *options, struct mysql_conn *conn,
 }
 
 /* False: there is no result. */
-static bool judge_by_trial(const struct options *options,
-                           const struct mysql_session *session,
-                           char why[WHY_BYTES])
+static bool judge_by_rehearsal(const struct options *options,
+                               const struct mysql_session *session,
+                               char why[WHY_BYTES])
 {
     const bool mysql = !mysql_conn_is_mariadb(session->conn);
     char path[MYSQL_PATH_BYTES], error[LAUNCH_LINE_MAX];
     struct argv overrides = {0};
     int rc;
 
-    if (!write_trial(options, session->conn, TRIAL))
+    if (!write_rehearsal(options, session->conn, REHEARSAL))
         return false;
-    mysql_paths_file(options->ocf, MYSQL_IN_RUN, TRIAL, path);
+    mysql_paths_file(options->ocf, MYSQL_IN_RUN, REHEARSAL, path);
     if (mysql)
         mysql_overrides_add(session->database, true, &overrides);
     rc = mysql_config_validate(options->ocf, mysql, path, &overrides, error);
@@ -321,8 +321,8 @@ static bool keep(struct options *options)
 
     if (strcmp(options->kept, text) == 0)
         return true;
-    mysql_paths_file(ocf, MYSQL_IN_RUN, TRIAL, path);
-    if (mysql_paths_share(ocf, TRIAL, text) != 0)
+    mysql_paths_file(ocf, MYSQL_IN_RUN, REHEARSAL, path);
+    if (mysql_paths_share(ocf, REHEARSAL, text) != 0)
         return false;
     rc = options->text.len < KEPT_BYTES ? mysql_config_compare(ocf, path)
                                         : EINVAL;
@@ -345,7 +345,7 @@ static bool judge(struct options *options, const struct mysql_session *session,
     if (!mysql_config_read(ocf, INSPECTION_WAIT_MS)->answered)
         return false;
     judge_text(options, why);
-    if (*why == '\0' && !started && !judge_by_trial(options, session, why))
+    if (*why == '\0' && !started && !judge_by_rehearsal(options, session, why))
         return false;
     /*
      * Files with which the server has not started yet are normally not kept. If
@@ -354,7 +354,7 @@ static bool judge(struct options *options, const struct mysql_session *session,
      */
     if (*why != '\0' || (known && !started) || keep(options))
         write_note(options, VERDICT, why);
-    mysql_paths_remove(ocf, MYSQL_IN_RUN, TRIAL);
+    mysql_paths_remove(ocf, MYSQL_IN_RUN, REHEARSAL);
     return true;
 }
 
@@ -420,7 +420,7 @@ static bool add_as_lines(const char *text, struct argv *lines)
 /*
  * Tries an additional_parameters that takes effect at the next start. The
  * options are added as lines after the files, so that they cannot override the
- * trial's command line. If the parameter config or binary has changed too, they
+ * rehearsal's command line. If the parameter config or binary has changed too, they
  * may be meant for that one, and are not tried. False: there is no result.
  */
 static bool judge_pending(struct options *options,
@@ -443,7 +443,7 @@ static bool judge_pending(struct options *options,
     }
     while (files->places.count < files->lines.count)
         argv_add(&files->places, "%s", PLACE);
-    const bool judged = judge_by_trial(options, session, why);
+    const bool judged = judge_by_rehearsal(options, session, why);
 
     /*
      * Only an error in the parameter counts here. The files are judged
@@ -451,18 +451,18 @@ static bool judge_pending(struct options *options,
      */
     if (strstr(why, PLACE) == NULL || strstr(why, REJECTED) == NULL)
         *why = '\0';
-    mysql_paths_remove(options->ocf, MYSQL_IN_RUN, TRIAL);
+    mysql_paths_remove(options->ocf, MYSQL_IN_RUN, REHEARSAL);
     return judged;
 }
 
-bool mysql_accepted_write_trial(const struct mysql_session *session,
-                                const char *main_file, const char *name)
+bool mysql_accepted_write_rehearsal(const struct mysql_session *session,
+                                    const char *main_file, const char *name)
 {
     struct options options = {.ocf = session->ocf};
 
     mysql_option_files_read_with(session->ocf, main_file, &options.files);
     add_as_lines(ocf_text(session->ocf, MYSQL_OPTIONS), &options.files.lines);
-    const bool written = write_trial(&options, session->conn, name);
+    const bool written = write_rehearsal(&options, session->conn, name);
 
     end(&options);
     return written;

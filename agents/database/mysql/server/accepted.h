@@ -25,8 +25,8 @@ bool mysql_accepted_inspect(const struct mysql_session *session,
 
 /* Writes all options that a start would have with another main file, as the file `name` in the run
  * directory. A server without data can try that. */
-bool mysql_accepted_write_trial(const struct mysql_session *session,
-                                const char *main_file, const char *name);
+bool mysql_accepted_write_rehearsal(const struct mysql_session *session,
+                                    const char *main_file, const char *name);
 
 /* Whether the server runs with the kept file. `why` gets the server's error, which may quote a value. */
 bool mysql_accepted_is_in_use(const struct ocf *ocf, struct buf *why);

@@ -14,7 +14,7 @@
 #include "agents/database/server/startup.h"
 #include "lib/buf.h"
 
-enum { OUTPUT_BYTES = 1024 * 1024, POLL_MS = 5, TRIAL_MS = 4000 };
+enum { OUTPUT_BYTES = 1024 * 1024, POLL_MS = 5, REHEARSAL_MS = 4000 };
 
 static const char AT_LINE[] = " at line";
 
@@ -163,11 +163,11 @@ const struct mysql_config *mysql_config_read(const struct ocf *ocf, int wait_ms)
 
 int mysql_config_compare(const struct ocf *ocf, const char *path)
 {
-    const struct argv *options = &mysql_config_read(ocf, TRIAL_MS)->options;
+    const struct argv *options = &mysql_config_read(ocf, REHEARSAL_MS)->options;
     struct mysql_config other = {.answered = false};
     bool same;
 
-    print_defaults(ocf, path, TRIAL_MS, &other);
+    print_defaults(ocf, path, REHEARSAL_MS, &other);
     same = other.error[0] == '\0' && other.options.count == options->count;
     for (size_t i = 0; same && i < options->count; i++)
         same = strcmp(options->words[i], other.options.words[i]) == 0;
@@ -176,11 +176,11 @@ int mysql_config_compare(const struct ocf *ocf, const char *path)
 }
 
 /*
- * The trial gets a data directory that it cannot write to, so that it leaves
+ * The rehearsal gets a data directory that it cannot write to, so that it leaves
  * the running server's files alone.
  */
-static void begin_trial(const struct ocf *ocf, bool mysql, const char *path,
-                        struct argv *argv)
+static void begin_rehearsal(const struct ocf *ocf, bool mysql, const char *path,
+                            struct argv *argv)
 {
     char run[PROGRAM_PATH_MAX];
 
@@ -204,11 +204,11 @@ static int validate(const struct ocf *ocf, bool mysql, const char *path,
     struct argv argv = {0};
     int rc;
 
-    begin_trial(ocf, mysql, path, &argv);
+    begin_rehearsal(ocf, mysql, path, &argv);
     for (size_t i = 0; i < more->count; i++)
         argv_add(&argv, "%s", more->words[i]);
     argv_add_text(&argv, mysql ? "--validate-config" : "--help --verbose");
-    rc = capture(ocf, &argv, TRIAL_MS, word, &output, error);
+    rc = capture(ocf, &argv, REHEARSAL_MS, word, &output, error);
     buf_free(&output);
     return rc == 0 && strstr(error, "Error while setting value") != NULL
                ? EINVAL
@@ -221,7 +221,7 @@ int mysql_config_list(const struct ocf *ocf, bool mysql, const char *path,
 {
     struct argv argv = {0};
 
-    begin_trial(ocf, mysql, path, &argv);
+    begin_rehearsal(ocf, mysql, path, &argv);
     if (mysql)
         argv_add(&argv, "--log-error-verbosity=2");
     argv_add_text(&argv, "--help --verbose");

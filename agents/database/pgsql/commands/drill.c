@@ -1,7 +1,7 @@
 /* The client and the scratch data of hotwarm drill. */
 #include <string.h>
 
-#include "agents/database/order/drill_step.h"
+#include "agents/database/order/drill_task.h"
 #include "agents/database/pgsql/server/param.h"
 #include "agents/database/pgsql/server/pgbouncer.h"
 #include "agents/database/pgsql/server/pgbouncer_logins.h"
@@ -76,12 +76,12 @@ static bool scratch(struct drill_link *link, enum drill_scratch what)
     if (what != DRILL_REMOVE &&
         PGSQL_CONN_HOLDS(conn,
                          "SELECT bool_or(puballtables) FROM pg_publication"))
-        drill_step_fail(link, "it publishes all tables: name another database "
+        drill_task_fail(link, "it publishes all tables: name another database "
                               "with --login USER --database DBNAME");
     else if (what != DRILL_CHECK &&
              !pgsql_conn_query(conn, "%s%s", buf_text(&sql),
                                triggers ? WITH_TRIGGERS : ""))
-        drill_step_fail(link, pgsql_conn_error(conn));
+        drill_task_fail(link, pgsql_conn_error(conn));
     pgsql_conn_close(conn);
     buf_free(&sql);
     return *link->why == '\0';
@@ -146,7 +146,7 @@ static bool query(struct drill_link *link, unsigned number)
     const char *all = pgsql_libpq_value(link->conn, sql);
     if (all != NULL)
         buf_printf(&link->numbers, "%s", all);
-    return all != NULL || drill_step_fail(link, pgsql_libpq_error(link->conn));
+    return all != NULL || drill_task_fail(link, pgsql_libpq_error(link->conn));
 }
 
 const struct drill_driver pgsql_drill = {scratch, open_conn, query};

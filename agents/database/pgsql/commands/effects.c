@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agents/database/order/config_step.h"
+#include "agents/database/order/config_task.h"
 #include "lib/mem.h"
 
 /* --- settings --- */
@@ -128,10 +128,10 @@ static int judge(struct pgsql_conn *conn, const struct effect *effect,
 
     free(quoted);
     if (!answered)
-        return ORDER_STEP_FAIL("cannot check %s: %s", effect->name,
+        return ORDER_TASK_FAIL("cannot check %s: %s", effect->name,
                                pgsql_conn_error(conn));
     if (*list != '\0' && effect->refuses)
-        return ORDER_STEP_FAIL("%s %s: %s", effect->name, effect->text, list);
+        return ORDER_TASK_FAIL("%s %s: %s", effect->name, effect->text, list);
     if (*list != '\0')
         printf("warning\t%s %s: %s.\n", effect->name, effect->text, list);
     return 0;
@@ -157,7 +157,7 @@ static bool hoards_wal(const struct pgsql_session *session, const char *path)
     struct buf mode = {0}, command = {0};
 
     pgsql_effects_read(&session->paths, path, "archive_mode", &mode);
-    if (config_step_matches("@(on|always)", buf_text(&mode))) {
+    if (config_task_matches("@(on|always)", buf_text(&mode))) {
         pgsql_effects_read(&session->paths, path, "archive_command", &command);
         if (PGSQL_CONN_HOLDS(
                 session->conn,
@@ -165,7 +165,7 @@ static bool hoards_wal(const struct pgsql_session *session, const char *path)
             pgsql_effects_read(&session->paths, path, "archive_library",
                                &command);
     }
-    const bool hoards = config_step_matches("@(on|always)", buf_text(&mode)) &&
+    const bool hoards = config_task_matches("@(on|always)", buf_text(&mode)) &&
                         command.len == 0;
 
     buf_free(&mode);
@@ -296,10 +296,10 @@ int pgsql_effects_check_rules(const struct pgsql_session *session,
         ask(conn, present) && pgsql_conn_number(conn, "admits") == 1;
 
     if (!ask(conn, path))
-        return ORDER_STEP_FAIL("cannot compare the rules with the clients: %s",
+        return ORDER_TASK_FAIL("cannot compare the rules with the clients: %s",
                                pgsql_conn_error(conn));
     if (admitted && pgsql_conn_number(conn, "admits") == 0)
-        return ORDER_STEP_FAIL("these rules would lock out every client that "
+        return ORDER_TASK_FAIL("these rules would lock out every client that "
                                "uses TCP: keep a rule that admits one");
     if (*pgsql_conn_text(conn, "refused") != '\0')
         printf("warning\tThese connected clients could not log in again: %s.\n",

@@ -1,7 +1,7 @@
 /* effects: what an edited file would do to the server's clients, slots and subscriptions.
  *
  * WHAT
- *   For config-check (config_step.h), once the server has accepted the file. The checks print
+ *   For config-check (config_task.h), once the server has accepted the file. The checks print
  *   warnings, and fail for a change that the server or its clients would not survive. `present` is the
  *   file that `path` would replace.
  *
@@ -14,7 +14,7 @@
 
 #include "agents/database/pgsql/session.h"
 
-/* All return as a step does. The first appends what a start with `path` would read, in base units. */
+/* All return as a task does. The first appends what a start with `path` would read, in base units. */
 int pgsql_effects_read(const struct pgsql_paths *paths, const char *path,
                        const char *name, struct buf *value);
 int pgsql_effects_check_settings(const struct pgsql_session *session,

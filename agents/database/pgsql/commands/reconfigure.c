@@ -80,7 +80,7 @@ static void list(void *context, struct argv *names)
              conn, "SELECT DISTINCT lower(name) AS name FROM pg_file_settings "
                    "WHERE " PGSQL_PATHS_NOT_REPEATED " ORDER BY 1");
          more; more = pgsql_conn_next(conn)) {
-        if (!config_step_matches(AGENTS, pgsql_conn_text(conn, "name")))
+        if (!config_task_matches(AGENTS, pgsql_conn_text(conn, "name")))
             argv_add(names, "%s", pgsql_conn_text(conn, "name"));
     }
 }
@@ -92,7 +92,7 @@ static bool is_in_options(const struct ocf *ocf, const char *name)
     snprintf(pattern, sizeof pattern, "*@(--|-c|[ '\"])%s=*", name);
     for (char *at = pattern; (at = strchr(at, '_')) != NULL;)
         *at = '?';
-    return config_step_matches(pattern, ocf_text(ocf, PGSQL_START_OPT));
+    return config_task_matches(pattern, ocf_text(ocf, PGSQL_START_OPT));
 }
 
 static void refuse_altered(struct config_setting *setting)
@@ -140,9 +140,9 @@ static int look(void *context, struct config_setting *setting)
                    "checked.\n",
                    name);
     if (ocf_given(session->ocf, PGSQL_BACKUP_EVERY) &&
-        (value == NULL ? config_step_matches("archive_@(mode|command)", name)
+        (value == NULL ? config_task_matches("archive_@(mode|command)", name)
          : strcmp(name, "archive_mode") == 0
-             ? !config_step_matches("@(on|always)", value)
+             ? !config_task_matches("@(on|always)", value)
              : strcmp(name, "archive_command") == 0 &&
                    strstr(value, "pgbackrest") == NULL))
         buf_printf(&setting->notes,
@@ -150,11 +150,11 @@ static int look(void *context, struct config_setting *setting)
     setting->restarts = pgsql_conn_number(conn, "restarts") == 1 || commits;
     setting->pending = pgsql_conn_number(conn, "pending_restart") == 1;
     if (pgsql_conn_number(conn, "passed") == 1 ||
-        config_step_matches(AGENTS, name) ||
+        config_task_matches(AGENTS, name) ||
         is_in_options(session->ocf, name) ||
         (commits && value != NULL &&
-         !config_step_matches("@(on|remote_apply)", value)))
-        config_step_refuse_agents(setting,
+         !config_task_matches("@(on|remote_apply)", value)))
+        config_task_refuse_agents(setting,
                                   " listen_addresses=pghost port=pgport "
                                   "unix_socket_directories=socketdir "
                                   "restore_command=restore_command ");
@@ -182,7 +182,7 @@ static int try_file(void *context, const char *path, const char *lines)
              paths->data, paths->config, path);
     argv_add_text(&argv, ocf_text(paths->ocf, PGSQL_START_OPT));
     const int rc =
-        order_step_run(paths->dir.uid, NULL, (const char *const *)argv.words);
+        order_task_run(paths->dir.uid, NULL, (const char *const *)argv.words);
     argv_free(&argv);
     if (rc != 0 || session->conn == NULL)
         return rc;
@@ -213,7 +213,7 @@ static int reload(void *context)
     const struct pgsql_paths *paths = &((struct pgsql_session *)context)->paths;
 
     return pgsql_paths_process(paths, "postmaster.pid", ".") != 0 &&
-           ORDER_STEP_RUN(paths->dir.uid, NULL, "hotwarm-postgresql", "reload",
+           ORDER_TASK_RUN(paths->dir.uid, NULL, "hotwarm-postgresql", "reload",
                           paths->data) != 0;
 }
 
@@ -231,14 +231,14 @@ static int confirm(void *context)
             "AND s.name ~ '[.]'"))
         return pgsql_session_fail(session, "cannot read the settings");
     if (*pgsql_conn_text(session->conn, "name") != '\0')
-        return ORDER_STEP_FAIL("the server rejects the value of %s",
+        return ORDER_TASK_FAIL("the server rejects the value of %s",
                                pgsql_conn_text(session->conn, "name"));
     if (!pgsql_conn_try_session(
             &session->paths, pgsql_conn_text(session->conn, "current_database"),
             session->database->deadline_ms, why))
-        return ORDER_STEP_FAIL("the server does not answer");
+        return ORDER_TASK_FAIL("the server does not answer");
     pgsql_pgbouncer_tend(session);
-    return *why != '\0' && ORDER_STEP_FAIL("new clients are refused: %s", why);
+    return *why != '\0' && ORDER_TASK_FAIL("new clients are refused: %s", why);
 }
 
 /* After ssl = off, the standbys' rules demand TLS until a monitor has renewed them. */
@@ -294,7 +294,7 @@ static void log_in(void *context, const char *const *words)
     struct pgsql_libpq *conn = pgsql_session_connect_to(
         session, self, "true", ocf_now_ms() + CONFIG_LOGIN_MS, why);
 
-    config_step_report("standby", conn != NULL ? "" : why);
+    config_task_report("standby", conn != NULL ? "" : why);
     pgsql_libpq_close(conn);
     pgsql_session_conninfo(session, self, "hotwarm", own);
     buf_printf(&plain, "%s options=''", own);
@@ -302,27 +302,27 @@ static void log_in(void *context, const char *const *words)
                             ocf_now_ms() + CONFIG_LOGIN_MS, why);
     if (conn != NULL)
         refuses = pgsql_libpq_value(conn, "SHOW default_transaction_read_only");
-    config_step_report("client", refuses != NULL ? ""
+    config_task_report("client", refuses != NULL ? ""
                                  : conn != NULL  ? pgsql_libpq_error(conn)
                                                  : why);
     if (refuses != NULL)
-        config_step_report("write", strcmp(refuses, "on") == 0
+        config_task_report("write", strcmp(refuses, "on") == 0
                                         ? "default_transaction_read_only is on"
                                         : "");
     pgsql_libpq_close(conn);
     buf_free(&plain);
     while (*words != NULL &&
-           !config_step_matches("archive_@(mode|command|library)?(=*)", *words))
+           !config_task_matches("archive_@(mode|command|library)?(=*)", *words))
         words++;
     if (*words != NULL)
-        config_step_report("archive", try_archive(session->conn));
+        config_task_report("archive", try_archive(session->conn));
 }
 
 static int run(const struct order_call *call)
 {
     static const struct config_driver driver = {.equals = " = ",
                                                 .quote = '\'',
-                                                .name_of = config_step_name_of,
+                                                .name_of = config_task_name_of,
                                                 .locate = locate,
                                                 .connect = connect_server,
                                                 .list = list,
@@ -333,7 +333,7 @@ static int run(const struct order_call *call)
                                                 .reload = reload,
                                                 .confirm = confirm};
 
-    return config_step_run(call, &driver);
+    return config_task_run(call, &driver);
 }
 
-const struct order_step pgsql_reconfigure_steps[] = {{"config-*", 2, run}, {0}};
+const struct order_task pgsql_reconfigure_tasks[] = {{"config-*", 2, run}, {0}};

@@ -171,7 +171,7 @@ int pgsql_upgrade_rebuild(void *context, const char *node,
                : pgsql_rebuild(context, node, ticket);
 }
 
-/* --- what the steps share --- */
+/* --- what the tasks share --- */
 
 static void trim_slashes(char *path)
 {
@@ -222,7 +222,7 @@ static bool run_script(const struct order_call *call,
     code = limit_s != NULL
                ? pgsql_script_run(&session->paths,
                                   (const char *const *)argv.words + 1)
-               : order_step_run(session->paths.dir.uid, NULL,
+               : order_task_run(session->paths.dir.uid, NULL,
                                 (const char *const *)argv.words);
     argv_free(&argv);
     return code == 0;
@@ -323,7 +323,7 @@ static int run_discard(const struct order_call *call)
     if (versions.other.number[0] == '\0')
         return 0;
     if (record.ending || names(&record, &versions.other))
-        return ORDER_STEP_FAIL("the database may still need %s: wait until it "
+        return ORDER_TASK_FAIL("the database may still need %s: wait until it "
                                "serves with all standbys",
                                versions.other.data);
     versions.kept[0] = '\0';
@@ -395,9 +395,9 @@ static int run_prepare(const struct order_call *call)
         return 1;
     if (versions.other.number[0] != '\0' || versions.used.number[0] == '\0' ||
         versions.used.origin[0] == '\0')
-        return ORDER_STEP_FAIL("a copy or another upgrade is unfinished");
+        return ORDER_TASK_FAIL("a copy or another upgrade is unfinished");
     if (!smallfile_exists(run_dir_of(call->ocf), PGSQL_START_COMMAND))
-        return ORDER_STEP_FAIL("an earlier release has started this server: "
+        return ORDER_TASK_FAIL("an earlier release has started this server: "
                                "type hotwarm restart %s",
                                ocf_instance(call->ocf));
     /* A power cut in the last upgrade may have left it. */
@@ -433,15 +433,15 @@ static bool convert(const struct order_call *call,
     struct driver_status status = {.writable = false};
     struct change change = {.what = END_TERM, .term = term};
 
-    order_step_say("shutting down");
+    order_task_say("shutting down");
     if (!pgsql_shutdown_deliver(session, call->words + 1) ||
         !change_record(call->action, &change))
         return false;
-    order_step_say("running pg_upgrade");
+    order_task_say("running pg_upgrade");
     if (!run_script(call, versions, "convert", call->words[0]) ||
         !exchange(session, versions))
         return false;
-    order_step_say("starting version %s", versions->used.number);
+    order_task_say("starting version %s", versions->used.number);
     if (start(session) != 0 || session->unready ||
         pgsql_status_read(session, &status) != 0)
         return false;
@@ -510,7 +510,7 @@ static int run_convert(const struct order_call *call)
     program_look(call->ocf, &program);
     if (!program.promoted || !record_is_primary(&record, action->self) ||
         !names(&record, &versions.used) || !is_newer(&versions))
-        return ORDER_STEP_FAIL("this node is no longer the prepared primary");
+        return ORDER_TASK_FAIL("this node is no longer the prepared primary");
     pgsql_paths_remove(&((struct pgsql_session *)call->context)->paths, REPORT);
     if (!change_record(
             action, &(struct change){.what = END_LEASE, .term = record.term}))
@@ -527,7 +527,7 @@ static int run_convert(const struct order_call *call)
     const bool converted = convert(call, &versions, record.term);
 
     find_cause(call, why);
-    order_step_say(converted ? "opening" : "returning to the old version");
+    order_task_say(converted ? "opening" : "returning to the old version");
     if (converted)
         pgsql_paths_remove(&((struct pgsql_session *)call->context)->paths,
                            UNUSED);
@@ -535,7 +535,7 @@ static int run_convert(const struct order_call *call)
 
     gate_open(call->ocf);
     printf("pause_ms %" PRIu64 "\n", ocf_now_ms() - began_ms);
-    return converted ? !opened : ORDER_STEP_FAIL("%s", why);
+    return converted ? !opened : ORDER_TASK_FAIL("%s", why);
 }
 
 static int run_back(const struct order_call *call)
@@ -550,13 +550,13 @@ static int run_back(const struct order_call *call)
         return 1;
     if (strcmp(record.primary, call->words[2]) != 0) {
         if (strcmp(record.primary, action->self) != 0)
-            return ORDER_STEP_FAIL("%s has become the primary", record.primary);
+            return ORDER_TASK_FAIL("%s has become the primary", record.primary);
         incident_note_closing(call->ocf, "hotwarm upgrade --back");
         role_tell(call->ocf, ROLE_CLOSING);
         action->store.deadline_ms = ocf_deadline_ms(call->ocf);
         if (failover_isolate_and_report(&action->failover, true) !=
             FAILOVER_DONE)
-            return ORDER_STEP_FAIL("the primary cannot be made read-only: put "
+            return ORDER_TASK_FAIL("the primary cannot be made read-only: put "
                                    "its node in standby");
     }
     change.term = record.term;
@@ -564,7 +564,7 @@ static int run_back(const struct order_call *call)
     return !change_record(action, &change);
 }
 
-const struct order_step pgsql_upgrade_steps[] = {
+const struct order_task pgsql_upgrade_tasks[] = {
     {"upgrade-state", 0, run_state},     {"upgrade-prepare", 3, run_prepare},
     {"upgrade-convert", 2, run_convert}, {"upgrade-analyze", 0, run_analyze},
     {"upgrade-verify", 0, run_verify},   {"upgrade-back", 3, run_back},

@@ -21,7 +21,7 @@
 #ifndef HOTWARM_AGENTS_DATABASE_PGSQL_COMMANDS_UPGRADE_H
 #define HOTWARM_AGENTS_DATABASE_PGSQL_COMMANDS_UPGRADE_H
 
-#include "agents/database/order/order_step.h"
+#include "agents/database/order/order_task.h"
 #include "agents/database/pgsql/session.h"
 
 /*   upgrade-state                     prints the version that counts, the other one, and `kept`
@@ -31,7 +31,7 @@
  *   upgrade-verify                    logs in to each database. A primary prints `writes`
  *   upgrade-back NODE KEPT STOPPED    on the primary; or on any node, if that is the stopped primary
  *   upgrade-discard                   deletes the other one */
-extern const struct order_step pgsql_upgrade_steps[];
+extern const struct order_task pgsql_upgrade_tasks[];
 
 /* Before the server's paths are needed for a start. False with a reason. */
 bool pgsql_upgrade_before_start(struct pgsql_session *session);

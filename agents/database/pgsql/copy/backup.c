@@ -35,7 +35,7 @@ static void add_command(struct argv *argv, const struct pgsql_paths *paths,
     argv_add(argv, "%s", verb);
 }
 
-static int run_step(const struct order_call *call)
+static int run_task(const struct order_call *call)
 {
     const char *verb = strchr(call->name, '-') + 1;
     const bool replaces = strcmp(verb, "replace") == 0;
@@ -48,7 +48,7 @@ static int run_step(const struct order_call *call)
         return code;
     if (replaces && pgsql_paths_process(&paths, "postmaster.pid", ".") != 0) {
         puts("untouched yes");
-        return ORDER_STEP_FAIL("a server still runs on %s: stop it",
+        return ORDER_TASK_FAIL("a server still runs on %s: stop it",
                                paths.data);
     }
     startup_make_directory(call->ocf, socket_directory(call->ocf),
@@ -59,12 +59,12 @@ static int run_step(const struct order_call *call)
         old_data_name(&paths.dir, PGSQL_FILE("kept-"), kept);
         argv_add(&argv, "%s", kept);
     }
-    code = order_step_run(paths.dir.uid, NULL, (const char *const *)argv.words);
+    code = order_task_run(paths.dir.uid, NULL, (const char *const *)argv.words);
     argv_free(&argv);
     return code;
 }
 
-const struct order_step pgsql_backup_steps[] = {{"backup-*", 0, run_step}, {0}};
+const struct order_task pgsql_backup_tasks[] = {{"backup-*", 0, run_task}, {0}};
 
 /* Also at once for a new server, role or schedule. */
 static void tick(const struct pgsql_paths *paths, int server, int64_t every_s)

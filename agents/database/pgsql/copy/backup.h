@@ -16,12 +16,12 @@
 #ifndef HOTWARM_AGENTS_DATABASE_PGSQL_COPY_BACKUP_H
 #define HOTWARM_AGENTS_DATABASE_PGSQL_COPY_BACKUP_H
 
-#include "agents/database/order/order_step.h"
+#include "agents/database/order/order_task.h"
 #include "agents/database/pgsql/session.h"
 #include "agents/database/report/details.h"
 
 /* backup-VERB, for the script's verbs. backup-replace takes only TIME and SOURCE. */
-extern const struct order_step pgsql_backup_steps[];
+extern const struct order_task pgsql_backup_tasks[];
 
 /* In a recurring monitor. */
 void pgsql_backup_tend(const struct pgsql_session *session,

@@ -217,18 +217,18 @@ bool pgsql_copy_has_arrived(const struct pgsql_paths *paths)
 
 int pgsql_copy_receive(const struct database *database,
                        const struct pgsql_paths *paths,
-                       const struct pgsql_copy_order *order)
+                       const struct pgsql_copy_request *request)
 {
-    const struct driver_status *old = order->old;
+    const struct driver_status *old = request->old;
     char path[PGSQL_PATHS_BYTES + sizeof DIRECTORY], position[PATH_BYTES];
     char progress[DRIVER_TROUBLE_BYTES];
     struct backup backup = {
-        paths, order->source, old, {"0", "0/0"}, order->remote};
+        paths, request->source, old, {"0", "0/0"}, request->remote};
     struct copy_job job = {.dir = paths->dir,
                            .wait_ms = WAIT_MS,
-                           .held = order->held,
+                           .held = request->held,
                            .rewinds = rewinds,
-                           .obstacle = order->obstacle,
+                           .obstacle = request->obstacle,
                            .context = &backup,
                            .is_running = is_running,
                            .start = start,

@@ -37,7 +37,7 @@
 #include "agents/database/driver.h"
 #include "agents/database/pgsql/server/paths.h"
 
-struct pgsql_copy_order {
+struct pgsql_copy_request {
     const char *source;              /* a connection string */
     const struct driver_status *old; /* of the data to replace; NULL: unknown */
     bool remote;                     /* this is a standby site */
@@ -50,7 +50,7 @@ struct pgsql_copy_order {
  * stopped. Start it, and call again until the file `fresh` exists. */
 int pgsql_copy_receive(const struct database *database,
                        const struct pgsql_paths *paths,
-                       const struct pgsql_copy_order *order);
+                       const struct pgsql_copy_request *request);
 
 /* Whether the job no longer needs its source. */
 bool pgsql_copy_has_arrived(const struct pgsql_paths *paths);

@@ -6,7 +6,7 @@
 #include "agents/database/pgsql/server/param.h"
 
 enum {
-    TRIAL_MS = 10000
+    REHEARSAL_MS = 10000
 }; /* after a change, it runs the server's program many times */
 
 static bool is_due(struct pgsql_session *session, struct inspection *inspection,
@@ -30,7 +30,7 @@ static void check_files(struct pgsql_session *session,
         return;
     if (pgsql_config_inspect(
             &session->paths, session->conn,
-            budget_within_ms(session->database, BUDGET_WAIT, TRIAL_MS),
+            budget_within_ms(session->database, BUDGET_WAIT, REHEARSAL_MS),
             inspection) &&
         place.len > 0)
         inspection_fail(inspection, PRECONDITION_CONFIGURATION, "%s",

@@ -83,9 +83,10 @@ static int take_copy(struct pgsql_session *session, const char *node)
     char conninfo[PGSQL_SESSION_CONNINFO_BYTES + 64] =
         "keepalives_idle=5 keepalives_interval=3 keepalives_count=4 ";
     struct driver_status old = {.writable = false};
-    struct pgsql_copy_order order = {.source = conninfo,
-                                     .remote = pgsql_site_is_standby(session),
-                                     .held = session->holds_copy};
+    struct pgsql_copy_request request = {.source = conninfo,
+                                         .remote =
+                                             pgsql_site_is_standby(session),
+                                         .held = session->holds_copy};
     const bool planned =
         pgsql_paths_has(&session->paths, PGSQL_FILE("rewinds"));
     /*
@@ -99,16 +100,16 @@ static int take_copy(struct pgsql_session *session, const char *node)
         return rc;
     if (pgsql_session_require_conn(session) == 0 &&
         pgsql_status_read(session, &old) == 0)
-        order.old = &old;
+        request.old = &old;
     if (planned)
-        order.obstacle = find_obstacle(session, order.old);
-    if (order.obstacle != NULL)
+        request.obstacle = find_obstacle(session, request.old);
+    if (request.obstacle != NULL)
         pgsql_copy_drop(&session->paths);
-    else if (planned && order.remote) /* pg_rewind needs a primary */
+    else if (planned && request.remote) /* pg_rewind needs a primary */
         node = SITE_NODE;
     pgsql_session_conninfo(session, node, PGSQL_SESSION_COPY,
                            conninfo + strlen(conninfo));
-    rc = pgsql_copy_receive(session->database, &session->paths, &order);
+    rc = pgsql_copy_receive(session->database, &session->paths, &request);
     return rc == 0 ? pgsql_session_restart(session) : rc;
 }
 

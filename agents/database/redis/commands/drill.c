@@ -1,5 +1,5 @@
 /* The client and the scratch data of hotwarm drill. */
-#include "agents/database/order/drill_step.h"
+#include "agents/database/order/drill_task.h"
 #include "agents/database/redis/server/endpoint.h"
 #include "agents/database/redis/session.h"
 #include "lib/mem.h"
@@ -11,7 +11,7 @@ static bool scratch(struct drill_link *link, enum drill_scratch what)
     return redis_session_connect(redis) == 0 &&
            (what == DRILL_CHECK ||
             REDIS_COMMAND(redis->conn, "DEL", DRILL_NAME) != NULL ||
-            drill_step_fail(link, redis->conn->error));
+            drill_task_fail(link, redis->conn->error));
 }
 
 static bool open_conn(struct drill_link *link)
@@ -25,7 +25,7 @@ static bool open_conn(struct drill_link *link)
         if (redis_session_connect(redis) != 0)
             return false;
         if (!redis_endpoint_read(redis->conn, &redis->config, own))
-            return drill_step_fail(link, redis->conn->error);
+            return drill_task_fail(link, redis->conn->error);
     }
     link->conn = conn = redis_conn_open_tcp(
         link->host, own->port, own->encrypted ? &own->tls : NULL,
@@ -37,7 +37,7 @@ static bool open_conn(struct drill_link *link)
                 ? REDIS_COMMAND(conn, "AUTH", link->user, link->password) !=
                       NULL
                 : redis_account_log_in(conn, &redis->logins, false)) ||
-           drill_step_fail(link, conn->error);
+           drill_task_fail(link, conn->error);
 }
 
 static bool query(struct drill_link *link, unsigned number)
@@ -49,7 +49,7 @@ static bool query(struct drill_link *link, unsigned number)
     conn->limits.deadline_ms = link->deadline_ms;
     if (number > 0 ? !REDIS_COMMAND(conn, "APPEND", DRILL_NAME, text)
                    : !REDIS_COMMAND(conn, "GET", DRILL_NAME))
-        return drill_step_fail(link, conn->error);
+        return drill_task_fail(link, conn->error);
     if (conn->reply->str != NULL)
         buf_printf(&link->numbers, "%s", conn->reply->str);
     return true;

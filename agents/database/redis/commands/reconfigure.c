@@ -43,7 +43,7 @@ static void name_of(const char *line, char name[CONFIG_NAME_BYTES])
 {
     char given[CONFIG_NAME_BYTES];
 
-    config_step_name_of(line, given);
+    config_task_name_of(line, given);
     memcpy(name, given, sizeof given);
     for (size_t i = 0; i < OLD_NAMES; i++)
         respell(given, old_names[i][0], old_names[i][1], name);
@@ -69,7 +69,7 @@ static int connect_server(void *context)
     while (!redis_session_try_connect(redis, why) &&
            redis->failure == REDIS_MAXCLIENTS) {
         if (ocf_now_ms() >= until_ms)
-            return ORDER_STEP_FAIL("the server refuses connections: %s", why);
+            return ORDER_TASK_FAIL("the server refuses connections: %s", why);
         poll(NULL, 0, 100);
     }
     return redis_session_connect(redis);
@@ -79,7 +79,7 @@ static int connect_server(void *context)
 static void list(void *context, struct argv *lines)
 {
     const struct redis_session *redis = context;
-    struct redis_trial files = {0};
+    struct redis_rehearsal files = {0};
 
     redis_config_flatten(redis_paths_config(redis->ocf), redis->config.uid,
                          &files.config, &files.flat, files.fault);
@@ -89,7 +89,7 @@ static void list(void *context, struct argv *lines)
 
 static const char *find_refusal(const char *name, const char *value)
 {
-    if (config_step_matches("@(dir|dbfilename|append@(dir|file)name)", name))
+    if (config_task_matches("@(dir|dbfilename|append@(dir|file)name)", name))
         return "is not allowed, because the existing data depend on it";
     if (value == NULL)
         return "";
@@ -97,7 +97,7 @@ static const char *find_refusal(const char *name, const char *value)
         return "must be above 0, or a primary that is cut off would go on "
                "taking writes";
     if (strcmp(name, "client-output-buffer-limit") == 0 &&
-        !config_step_matches("normal * @(replica|slave) * pubsub *", value))
+        !config_task_matches("normal * @(replica|slave) * pubsub *", value))
         return "needs the limits of normal, replica and pubsub, in this order";
     return "";
 }
@@ -114,7 +114,7 @@ static void judge_password(const struct redis_session *redis,
     for (size_t i = 1; i < lines->count && setting->refusal.len == 0; i += 2) {
         const char *line = lines->words[i], *place = lines->words[i - 1] + 2;
 
-        if (config_step_matches(
+        if (config_task_matches(
                 "user+([ \t])?([\"'])default?([\"'])?([ \t\r]*)", line))
             buf_printf(
                 &setting->refusal,
@@ -123,7 +123,7 @@ static void judge_password(const struct redis_session *redis,
                 "and grants all rights, remove it on every node; otherwise "
                 "change the password in both lines by hand",
                 place);
-        else if (config_step_matches("aclfile+([ \t])?([\"'])[!\"' \t\r]*",
+        else if (config_task_matches("aclfile+([ \t])?([\"'])[!\"' \t\r]*",
                                      line))
             buf_printf(&setting->refusal,
                        "would be replaced at the next start by the aclfile in "
@@ -132,7 +132,7 @@ static void judge_password(const struct redis_session *redis,
                        place);
     }
     if (setting->refusal.len == 0 && has_file &&
-        config_step_matches("?(default)", redis->logins.admin.user) &&
+        config_task_matches("?(default)", redis->logins.admin.user) &&
         strcmp(setting->value, redis->logins.admin.password) != 0)
         buf_printf(&setting->refusal,
                    "would lock the agent out at the next start: first write "
@@ -178,7 +178,7 @@ static void warn(const struct redis_session *redis,
                    "Without save and appendonly, a stop of all nodes loses the "
                    "writes since the last dump.");
     if (strcmp(name, "tls-auth-clients") == 0 &&
-        config_step_matches("?(yes)", value))
+        config_task_matches("?(yes)", value))
         buf_printf(&setting->warning,
                    "tls-auth-clients locks out clients without a certificate.");
     if (strcmp(name, "requirepass") == 0)
@@ -203,15 +203,15 @@ static int look(void *context, struct config_setting *setting)
     setting->known = reply->elements == 2;
     if (setting->known)
         buf_printf(&setting->running, "%s", reply->element[1]->str);
-    setting->rereads = config_step_matches("tls-*-file", name);
+    setting->rereads = config_task_matches("tls-*-file", name);
     /* It refuses a name that is given twice, unless it has refused it as immutable. Only a start
      * knows a default. But a restart must not change appendonly (persistence.h). */
     REDIS_COMMAND(redis->conn, "CONFIG", "SET", name, "", name, "");
     setting->restarts = *name != '\0' && strcmp(name, "appendonly") != 0 &&
                         (setting->value == NULL ||
                          strstr(redis->conn->error, "duplicate") == NULL);
-    if (config_step_matches(AGENTS, name))
-        config_step_refuse_agents(
+    if (config_task_matches(AGENTS, name))
+        config_task_refuse_agents(
             setting, " bind=bind_address port=port unixsocket=socket_name "
                      "pidfile=pidfile_name ");
     else
@@ -262,7 +262,7 @@ static bool is_cache(const char *path, uid_t uid)
 
     redis_config_each(path, uid, read_directive, &policy, why);
     const bool evicts =
-        config_step_matches("allkeys-*", buf_text(&policy.value));
+        config_task_matches("allkeys-*", buf_text(&policy.value));
 
     buf_free(&policy.value);
     return evicts;
@@ -278,14 +278,14 @@ static int check_data_fit(const struct redis_session *redis, const char *path)
 
     redis_config_read(redis_paths_config(redis->ocf), uid, &present, why);
     if (redis_config_read(path, uid, &wanted, why) != 0)
-        return config_step_fail("", why);
+        return config_task_fail("", why);
     const uint64_t bytes = redis_config_maxmemory(&wanted),
                    needed = redis->info.counted_bytes + (1 << 20),
                    databases =
                        strtoull(wanted.values[REDIS_SET_DATABASES], NULL, 10);
 
     if (databases < redis->info.databases)
-        return ORDER_STEP_FAIL("databases would be %ju, which is less than the "
+        return ORDER_TASK_FAIL("databases would be %ju, which is less than the "
                                "data use: set at least %ju",
                                (uintmax_t)databases,
                                (uintmax_t)redis->info.databases);
@@ -295,7 +295,7 @@ static int check_data_fit(const struct redis_session *redis, const char *path)
     if (is_cache(path, uid))
         return printf("warning\tmaxmemory is less than the data need, so the "
                       "primary evicts keys at once.\n") < 0;
-    return ORDER_STEP_FAIL("maxmemory would be %s, so the primary would evict "
+    return ORDER_TASK_FAIL("maxmemory would be %s, so the primary would evict "
                            "keys or refuse writes: set at least %jumb, or for "
                            "a cache also maxmemory-policy=allkeys-lru",
                            wanted.values[REDIS_SET_MAXMEMORY],
@@ -310,7 +310,7 @@ static int try_file(void *context, const char *path, const char *lines)
     (void)lines;
     if (!redis_accepted_try(redis->ocf, path, redis->database->deadline_ms,
                             fault))
-        return config_step_fail(NO_START, fault);
+        return config_task_fail(NO_START, fault);
     return redis->conn != NULL ? check_data_fit(redis, path) : 0;
 }
 
@@ -329,7 +329,7 @@ static int foresee(void *context, const char *path, const struct argv *names,
         argv_add(values, "%s", buf_text(&reading.value));
         buf_free(&reading.value);
     }
-    return rc != 0 && ORDER_STEP_FAIL("%s", why);
+    return rc != 0 && ORDER_TASK_FAIL("%s", why);
 }
 
 static void note_applied(const struct ocf *ocf, const char *name)
@@ -348,7 +348,7 @@ static void note_applied(const struct ocf *ocf, const char *name)
 static int set(void *context, const struct argv *words)
 {
     struct redis_session *redis = context;
-    struct redis_trial files = {0};
+    struct redis_rehearsal files = {0};
     char name[CONFIG_NAME_BYTES];
     struct argv command = {0};
 
@@ -356,7 +356,7 @@ static int set(void *context, const struct argv *words)
                       &files.config, files.fault);
     ARGV_ADD(&command, "CONFIG", "SET");
     for (size_t i = 0; i < words->count; i++) {
-        const char *value = config_step_value_of(words->words[i]);
+        const char *value = config_task_value_of(words->words[i]);
 
         name_of(words->words[i], name);
         ARGV_ADD(&command, name,
@@ -369,7 +369,7 @@ static int set(void *context, const struct argv *words)
     for (size_t i = 2; done && i < command.count; i += 2)
         note_applied(redis->ocf, command.words[i]);
     argv_free(&command);
-    return !done && config_step_fail("", redis->conn->error);
+    return !done && config_task_fail("", redis->conn->error);
 }
 
 static int confirm(void *context)
@@ -380,7 +380,7 @@ static int confirm(void *context)
     if (*run_dir_read_note(redis->ocf, REDIS_NOTE_COPY, text) == '\0')
         return 0;
     redis_accepted_judge(redis->ocf, false, fault);
-    return config_step_fail(NO_START, *fault != '\0' ? fault : "see its log");
+    return config_task_fail(NO_START, *fault != '\0' ? fault : "see its log");
 }
 
 /* It connects as a standby would. With XX, the write is checked as any other, but changes nothing. */
@@ -402,16 +402,16 @@ static void log_in(void *context, const char *const *words)
         snprintf(why, sizeof why, "%s", redis->conn->error);
     explicit_bzero(&own, sizeof own);
     if (conn == NULL) {
-        config_step_report("client", why);
+        config_task_report("client", why);
         return;
     }
     conn->renames[0] = &redis->renames;
     const bool answers = redis_account_log_in(conn, &redis->logins, false) &&
                          REDIS_COMMAND(conn, "PING");
 
-    config_step_report("client", answers ? "" : conn->error);
+    config_task_report("client", answers ? "" : conn->error);
     if (answers)
-        config_step_report(
+        config_task_report(
             "write",
             !redis->info.master ||
                     REDIS_COMMAND(conn, "SET", "hotwarm:none", "", "XX")
@@ -436,7 +436,7 @@ static int run(const struct order_call *call)
                                                 .set = set,
                                                 .confirm = confirm};
 
-    return config_step_run(call, &driver);
+    return config_task_run(call, &driver);
 }
 
-const struct order_step redis_reconfigure_steps[] = {{"config-*", 2, run}, {0}};
+const struct order_task redis_reconfigure_tasks[] = {{"config-*", 2, run}, {0}};

@@ -2,8 +2,8 @@
 #ifndef HOTWARM_AGENTS_DATABASE_REDIS_COMMANDS_RECONFIGURE_H
 #define HOTWARM_AGENTS_DATABASE_REDIS_COMMANDS_RECONFIGURE_H
 
-#include "agents/database/order/config_step.h"
+#include "agents/database/order/config_task.h"
 
-extern const struct order_step redis_reconfigure_steps[];
+extern const struct order_task redis_reconfigure_tasks[];
 
 #endif

@@ -25,7 +25,7 @@ enum {
     ACL_MAX = 16 << 20
 };
 
-#define NOTE_TRIAL "config.trial" /* stamp, verdict, time */
+#define NOTE_REHEARSAL "config.trial" /* stamp, verdict, time */
 #define NOTE_FAULT "config.fault"
 
 /* --- the copies --- */
@@ -77,60 +77,61 @@ static int read_acl(const struct redis_config *config, struct textfile *acl)
     return rc;
 }
 
-static void end_trial(struct redis_trial *trial)
+static void end_rehearsal(struct redis_rehearsal *rehearsal)
 {
-    explicit_bzero(buf_text(&trial->flat), trial->flat.len);
-    buf_free(&trial->flat);
-    explicit_bzero(&trial->config, sizeof trial->config);
+    explicit_bzero(buf_text(&rehearsal->flat), rehearsal->flat.len);
+    buf_free(&rehearsal->flat);
+    explicit_bzero(&rehearsal->config, sizeof rehearsal->config);
 }
 
-/* False: see the trial's `fault`. end_trial follows in either case. */
-static bool begin_trial(const struct ocf *ocf, const char *path,
-                        const char *acl, struct redis_trial *trial)
+/* False: see the rehearsal's `fault`. end_rehearsal follows in either case. */
+static bool begin_rehearsal(const struct ocf *ocf, const char *path,
+                            const char *acl, struct redis_rehearsal *rehearsal)
 {
     char why[REDIS_CONFIG_WHY_BYTES];
 
-    *trial = (struct redis_trial){.path = path, .acl = acl};
-    const int rc = redis_config_flatten(path, redis_paths_uid(ocf),
-                                        &trial->config, &trial->flat, why);
+    *rehearsal = (struct redis_rehearsal){.path = path, .acl = acl};
+    const int rc = redis_config_flatten(
+        path, redis_paths_uid(ocf), &rehearsal->config, &rehearsal->flat, why);
 
-    redis_config_stamp_file(&trial->config, redis_paths_binary(ocf));
+    redis_config_stamp_file(&rehearsal->config, redis_paths_binary(ocf));
     if (rc != 0)
-        redis_trial_reject(trial, "include", why);
+        redis_rehearsal_reject(rehearsal, "include", why);
     return rc == 0;
 }
 
-static bool is_unchanged(const struct ocf *ocf, const struct redis_trial *trial)
+static bool is_unchanged(const struct ocf *ocf,
+                         const struct redis_rehearsal *rehearsal)
 {
-    struct redis_trial now;
-    const bool same = begin_trial(ocf, trial->path, "", &now) &&
-                      now.config.stamp == trial->config.stamp;
+    struct redis_rehearsal now;
+    const bool same = begin_rehearsal(ocf, rehearsal->path, "", &now) &&
+                      now.config.stamp == rehearsal->config.stamp;
 
-    end_trial(&now);
+    end_rehearsal(&now);
     return same;
 }
 
-static void keep(const struct ocf *ocf, struct redis_trial *trial)
+static void keep(const struct ocf *ocf, struct redis_rehearsal *rehearsal)
 {
     const struct redis_state_file file =
         redis_paths_state_file(ocf, REDIS_STATE_ACCEPTED);
-    const struct smallfile_dir data = redis_config_dir(&trial->config);
+    const struct smallfile_dir data = redis_config_dir(&rehearsal->config);
     char places[2 * REDIS_PATH_BYTES];
     struct textfile acl = {0};
-    int rc = *trial->acl == '\0' ? read_acl(&trial->config, &acl) : 0;
+    int rc = *rehearsal->acl == '\0' ? read_acl(&rehearsal->config, &acl) : 0;
 
-    snprintf(places, sizeof places, "%s\n%s", trial->path, data.path);
-    if (rc == 0 && is_unchanged(ocf, trial)) {
+    snprintf(places, sizeof places, "%s\n%s", rehearsal->path, data.path);
+    if (rc == 0 && is_unchanged(ocf, rehearsal)) {
         if (acl.text != NULL)
             rc = update(&data, REDIS_FILE_ACL, acl.text);
         if (rc == 0)
-            rc = update(&data, REDIS_FILE_CONF, buf_text(&trial->flat));
+            rc = update(&data, REDIS_FILE_CONF, buf_text(&rehearsal->flat));
         if (rc == 0)
             rc = update(&file.dir, file.name, places);
     }
     if (rc != 0)
-        ocf_log(ocf, LOG_WARNING, "cannot keep a copy of %s: %s", trial->path,
-                strerror(rc));
+        ocf_log(ocf, LOG_WARNING, "cannot keep a copy of %s: %s",
+                rehearsal->path, strerror(rc));
     textfile_free(&acl);
 }
 
@@ -173,33 +174,34 @@ static bool can_log(const struct redis_config *config)
 }
 
 /*
- * Finds what prevents a start although the trial has passed, such as a logfile
+ * Finds what prevents a start although the rehearsal has passed, such as a logfile
  * that the server cannot write.
  */
-static bool is_refused(const struct ocf *ocf, struct redis_trial *trial)
+static bool is_refused(const struct ocf *ocf, struct redis_rehearsal *rehearsal)
 {
-    const struct redis_config *config = &trial->config;
+    const struct redis_config *config = &rehearsal->config;
     char why[REDIS_CONFIG_WHY_BYTES];
     const char *directive = redis_paths_find_refused(ocf, config, why);
 
     if (directive != NULL)
-        redis_trial_reject(trial, directive, why);
+        redis_rehearsal_reject(rehearsal, directive, why);
     else if (!can_log(config))
-        redis_trial_reject(trial, "logfile",
-                           "the server's user cannot write to this logfile");
+        redis_rehearsal_reject(
+            rehearsal, "logfile",
+            "the server's user cannot write to this logfile");
     else if (*config->values[REDIS_SET_REQUIREPASS] == '\0' &&
              !ocf_given(ocf, REDIS_PASSWD_FILE) &&
              strcasecmp(config->values[REDIS_SET_PROTECTED], "yes") == 0)
-        redis_trial_reject(trial, "protected-mode",
-                           "set requirepass (or protected-mode no), or no "
-                           "other node can connect");
-    return *trial->fault != '\0';
+        redis_rehearsal_reject(rehearsal, "protected-mode",
+                               "set requirepass (or protected-mode no), or no "
+                               "other node can connect");
+    return *rehearsal->fault != '\0';
 }
 
 static void note_verdict(const struct ocf *ocf, uint64_t stamp,
                          enum redis_verdict verdict)
 {
-    run_dir_note(ocf, NOTE_TRIAL, "%" PRIu64 " %d %" PRIu64, stamp,
+    run_dir_note(ocf, NOTE_REHEARSAL, "%" PRIu64 " %d %" PRIu64, stamp,
                  (int)verdict, ocf_now_ms());
 }
 
@@ -213,51 +215,51 @@ static void note_text(const struct ocf *ocf, const char *name, const char *text)
 
 /*
  * If the server ends for an unknown reason, the cause may be outside the files.
- * They are rejected only if their last accepted copy passes the same trial.
+ * They are rejected only if their last accepted copy passes the same rehearsal.
  */
-static enum redis_verdict run_trial(const struct ocf *ocf,
-                                    struct redis_trial *trial,
-                                    uint64_t until_ms)
+static enum redis_verdict run_rehearsal(const struct ocf *ocf,
+                                        struct redis_rehearsal *rehearsal,
+                                        uint64_t until_ms)
 {
-    enum redis_verdict verdict = redis_trial_run(ocf, trial, until_ms);
+    enum redis_verdict verdict = redis_rehearsal_run(ocf, rehearsal, until_ms);
     char path[REDIS_PATH_BYTES];
-    struct redis_trial copy;
+    struct redis_rehearsal copy;
 
-    if (verdict != REDIS_UNDECIDED || !trial->ended ||
+    if (verdict != REDIS_UNDECIDED || !rehearsal->ended ||
         !find_copy(ocf, REDIS_FILE_CONF, path))
         return verdict;
-    if (begin_trial(ocf, path, "", &copy) &&
-        redis_trial_run(ocf, &copy, until_ms) == REDIS_ACCEPTED)
-        verdict =
-            redis_trial_reject(trial, "",
-                               "the server crashes or exits with it: check the "
-                               "last change, such as a new module");
-    end_trial(&copy);
+    if (begin_rehearsal(ocf, path, "", &copy) &&
+        redis_rehearsal_run(ocf, &copy, until_ms) == REDIS_ACCEPTED)
+        verdict = redis_rehearsal_reject(
+            rehearsal, "",
+            "the server crashes or exits with it: check the "
+            "last change, such as a new module");
+    end_rehearsal(&copy);
     return verdict;
 }
 
 /*
- * Runs a trial only if the files have changed. A verdict other than
+ * Runs a rehearsal only if the files have changed. A verdict other than
  * REDIS_ACCEPTED also expires after `lasts_ms`, because its cause may be
  * outside the files.
  */
 static enum redis_verdict try_once(const struct ocf *ocf,
-                                   struct redis_trial *trial, uint64_t lasts_ms,
-                                   uint64_t wait_ms)
+                                   struct redis_rehearsal *rehearsal,
+                                   uint64_t lasts_ms, uint64_t wait_ms)
 {
     char note[RUN_DIR_NOTE_BYTES], *rest;
     const uint64_t stamp =
-        strtoull(run_dir_read_note(ocf, NOTE_TRIAL, note), &rest, 10);
+        strtoull(run_dir_read_note(ocf, NOTE_REHEARSAL, note), &rest, 10);
     enum redis_verdict verdict = (enum redis_verdict)strtol(rest, &rest, 10);
 
-    if (stamp != trial->config.stamp ||
+    if (stamp != rehearsal->config.stamp ||
         (verdict != REDIS_ACCEPTED &&
          ocf_now_ms() >= strtoull(rest, NULL, 10) + lasts_ms)) {
-        verdict =
-            run_trial(ocf, trial, budget_soon_ms(ocf, BUDGET_STOP, wait_ms));
-        note_verdict(ocf, trial->config.stamp, verdict);
+        verdict = run_rehearsal(ocf, rehearsal,
+                                budget_soon_ms(ocf, BUDGET_STOP, wait_ms));
+        note_verdict(ocf, rehearsal->config.stamp, verdict);
     } else if (verdict == REDIS_REJECTED) {
-        run_dir_read_note(ocf, NOTE_FAULT, trial->fault);
+        run_dir_read_note(ocf, NOTE_FAULT, rehearsal->fault);
     }
     return verdict;
 }
@@ -267,44 +269,46 @@ static enum redis_verdict try_once(const struct ocf *ocf,
  * directive, which the agent's own checks would report as a missing one.
  */
 static enum redis_verdict judge(const struct ocf *ocf,
-                                struct redis_trial *trial, uint64_t lasts_ms,
-                                uint64_t wait_ms)
+                                struct redis_rehearsal *rehearsal,
+                                uint64_t lasts_ms, uint64_t wait_ms)
 {
-    const enum redis_verdict verdict = try_once(ocf, trial, lasts_ms, wait_ms);
+    const enum redis_verdict verdict =
+        try_once(ocf, rehearsal, lasts_ms, wait_ms);
 
-    return verdict == REDIS_REJECTED || is_refused(ocf, trial) ? REDIS_REJECTED
-                                                               : verdict;
+    return verdict == REDIS_REJECTED || is_refused(ocf, rehearsal)
+               ? REDIS_REJECTED
+               : verdict;
 }
 
 bool redis_accepted_try(const struct ocf *ocf, const char *path,
                         uint64_t until_ms, char fault[REDIS_CONFIG_WHY_BYTES])
 {
-    struct redis_trial trial;
+    struct redis_rehearsal rehearsal;
     const bool good =
-        begin_trial(ocf, path, "", &trial) &&
-        redis_trial_run(ocf, &trial, until_ms) == REDIS_ACCEPTED &&
-        !is_refused(ocf, &trial);
+        begin_rehearsal(ocf, path, "", &rehearsal) &&
+        redis_rehearsal_run(ocf, &rehearsal, until_ms) == REDIS_ACCEPTED &&
+        !is_refused(ocf, &rehearsal);
 
     snprintf(fault, REDIS_CONFIG_WHY_BYTES, "%s",
-             *trial.fault != '\0' ? trial.fault : trial.last_line);
-    end_trial(&trial);
+             *rehearsal.fault != '\0' ? rehearsal.fault : rehearsal.last_line);
+    end_rehearsal(&rehearsal);
     return good;
 }
 
 enum redis_verdict redis_accepted_judge(const struct ocf *ocf, bool keeps,
                                         char fault[REDIS_CONFIG_WHY_BYTES])
 {
-    struct redis_trial trial;
+    struct redis_rehearsal rehearsal;
     const enum redis_verdict verdict =
-        begin_trial(ocf, redis_paths_config(ocf), "", &trial)
-            ? judge(ocf, &trial, RETRY_MS, MONITOR_MS)
+        begin_rehearsal(ocf, redis_paths_config(ocf), "", &rehearsal)
+            ? judge(ocf, &rehearsal, RETRY_MS, MONITOR_MS)
             : REDIS_REJECTED;
 
     if (verdict == REDIS_ACCEPTED && keeps)
-        keep(ocf, &trial);
-    note_text(ocf, NOTE_FAULT, trial.fault);
-    memcpy(fault, trial.fault, sizeof trial.fault);
-    end_trial(&trial);
+        keep(ocf, &rehearsal);
+    note_text(ocf, NOTE_FAULT, rehearsal.fault);
+    memcpy(fault, rehearsal.fault, sizeof rehearsal.fault);
+    end_rehearsal(&rehearsal);
     return verdict;
 }
 
@@ -313,18 +317,18 @@ enum redis_verdict redis_accepted_judge(const struct ocf *ocf, bool keeps,
 static bool choose(const struct ocf *ocf, const char *conf, const char *acl,
                    struct redis_sources *sources)
 {
-    struct redis_trial trial;
+    struct redis_rehearsal rehearsal;
     const bool works =
-        begin_trial(ocf, conf, acl, &trial) &&
-        (*acl == '\0' || *trial.config.values[REDIS_SET_ACLFILE] != '\0') &&
-        redis_paths_dir_error(&trial.config) == 0 &&
+        begin_rehearsal(ocf, conf, acl, &rehearsal) &&
+        (*acl == '\0' || *rehearsal.config.values[REDIS_SET_ACLFILE] != '\0') &&
+        redis_paths_dir_error(&rehearsal.config) == 0 &&
         (strcmp(conf, redis_paths_config(ocf)) != 0 ||
-         !is_refused(ocf, &trial)) &&
-        redis_trial_run(ocf, &trial,
-                        budget_soon_ms(ocf, BUDGET_STOP, START_MS)) ==
+         !is_refused(ocf, &rehearsal)) &&
+        redis_rehearsal_run(ocf, &rehearsal,
+                            budget_soon_ms(ocf, BUDGET_STOP, START_MS)) ==
             REDIS_ACCEPTED;
 
-    end_trial(&trial);
+    end_rehearsal(&rehearsal);
     if (works) {
         snprintf(sources->conf, sizeof sources->conf, "%s", conf);
         snprintf(sources->acl, sizeof sources->acl, "%s", acl);
@@ -336,31 +340,31 @@ void redis_accepted_choose(const struct ocf *ocf, struct redis_sources *sources)
 {
     const char *own = redis_paths_config(ocf);
     char conf[REDIS_PATH_BYTES], acl[REDIS_PATH_BYTES];
-    struct redis_trial trial;
-    const bool readable = begin_trial(ocf, own, "", &trial);
+    struct redis_rehearsal rehearsal;
+    const bool readable = begin_rehearsal(ocf, own, "", &rehearsal);
     const bool has_acl = find_copy(ocf, REDIS_FILE_ACL, acl);
 
-    *sources = (struct redis_sources){.stamp = trial.config.stamp};
+    *sources = (struct redis_sources){.stamp = rehearsal.config.stamp};
     snprintf(sources->conf, sizeof sources->conf, "%s", own);
     if (find_copy(ocf, REDIS_FILE_CONF, conf) &&
-        (!readable || judge(ocf, &trial, 0, START_MS) == REDIS_REJECTED) &&
+        (!readable || judge(ocf, &rehearsal, 0, START_MS) == REDIS_REJECTED) &&
         ((has_acl && choose(ocf, own, acl, sources)) ||
          choose(ocf, conf, "", sources) ||
          (has_acl && choose(ocf, conf, acl, sources)))) {
-        memcpy(sources->fault, trial.fault, sizeof trial.fault);
+        memcpy(sources->fault, rehearsal.fault, sizeof rehearsal.fault);
         ocf_log(ocf, LOG_WARNING,
                 "%s; starting with the last accepted configuration",
-                trial.fault);
+                rehearsal.fault);
     }
     /*
      * Only the ACL file has an error, so the server starts with redis.conf
      * itself. But while there is any fault, the agent reads the copy in its
      * place, so that copy must be current.
      */
-    trial.acl = sources->acl;
+    rehearsal.acl = sources->acl;
     if (*sources->acl != '\0' && strcmp(sources->conf, own) == 0)
-        keep(ocf, &trial);
-    end_trial(&trial);
+        keep(ocf, &rehearsal);
+    end_rehearsal(&rehearsal);
 }
 
 void redis_accepted_note_start(const struct ocf *ocf,
@@ -376,14 +380,14 @@ void redis_accepted_note_start(const struct ocf *ocf,
 void redis_accepted_keep(const struct ocf *ocf,
                          const struct redis_sources *sources)
 {
-    struct redis_trial trial;
+    struct redis_rehearsal rehearsal;
 
     if (*sources->fault != '\0')
         return;
-    if (begin_trial(ocf, sources->conf, "", &trial) &&
-        trial.config.stamp == sources->stamp) {
+    if (begin_rehearsal(ocf, sources->conf, "", &rehearsal) &&
+        rehearsal.config.stamp == sources->stamp) {
         note_verdict(ocf, sources->stamp, REDIS_ACCEPTED);
-        keep(ocf, &trial);
+        keep(ocf, &rehearsal);
     }
-    end_trial(&trial);
+    end_rehearsal(&rehearsal);
 }

@@ -1,7 +1,7 @@
 /* accepted: the last configuration that the server accepted.
  *
  * WHAT
- *   A start, and each monitor that finds changed files valid (trial.h), copies redis.conf with its
+ *   A start, and each monitor that finds changed files valid (rehearsal.h), copies redis.conf with its
  *   includes, and the ACL file, into the data directory (paths.h). While one of the
  *   administrator's files has an error, its copy stands in for it.
  *
@@ -11,7 +11,7 @@
 #ifndef HOTWARM_AGENTS_DATABASE_REDIS_SERVER_ACCEPTED_H
 #define HOTWARM_AGENTS_DATABASE_REDIS_SERVER_ACCEPTED_H
 
-#include "agents/database/redis/server/trial.h"
+#include "agents/database/redis/server/rehearsal.h"
 
 /* The files with which a server starts. */
 struct redis_sources {
@@ -27,7 +27,7 @@ int redis_accepted_read(const struct ocf *ocf, uid_t uid,
                         char why[REDIS_CONFIG_WHY_BYTES]);
 
 /* Judges the administrator's files, and with `keeps` copies valid ones. Unchanged files get another
- * trial only if they were not accepted, and once a minute. */
+ * rehearsal only if they were not accepted, and once a minute. */
 enum redis_verdict redis_accepted_judge(const struct ocf *ocf, bool keeps,
                                         char fault[REDIS_CONFIG_WHY_BYTES]);
 

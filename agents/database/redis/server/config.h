@@ -9,7 +9,7 @@
  *   that user (agents/common/as_user.h).
  *
  * NOT HERE
- *   Validation: trial.h.
+ *   Validation: rehearsal.h.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_REDIS_SERVER_CONFIG_H
 #define HOTWARM_AGENTS_DATABASE_REDIS_SERVER_CONFIG_H

@@ -304,7 +304,7 @@ static bool wait_for(struct flow *flow, int fd, short events)
  * When the local end has closed, wait until the peer closes too. Closing first
  * could cause a reset, which would discard what is still on its way.
  */
-static bool step_out(struct flow *flow, SSL *channel, int fd)
+static bool pass_out(struct flow *flow, SSL *channel, int fd)
 {
     int result;
 
@@ -322,8 +322,8 @@ static bool step_out(struct flow *flow, SSL *channel, int fd)
     return wait_for(flow, fd, POLLIN);
 }
 
-/* What the local end no longer takes is dropped, and step_out finds that it has closed. */
-static bool step_in(struct flow *flow, SSL *channel, int fd)
+/* What the local end no longer takes is dropped, and pass_out finds that it has closed. */
+static bool pass_in(struct flow *flow, SSL *channel, int fd)
 {
     ssize_t sent;
 
@@ -352,8 +352,8 @@ void channel_pump(SSL *channel, int fd, bool (*is_stale)(const SSL *channel))
     uint64_t check_ms = now_ms();
 
     set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
-    while ((polls[0].revents == 0 || step_in(&in, channel, fd)) &&
-           (polls[1].revents == 0 || step_out(&out, channel, fd))) {
+    while ((polls[0].revents == 0 || pass_in(&in, channel, fd)) &&
+           (polls[1].revents == 0 || pass_out(&out, channel, fd))) {
         polls[0] = in.waits;
         polls[1] = out.waits;
         poll(polls, 2, CHECK_MS);

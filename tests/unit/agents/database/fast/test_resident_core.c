@@ -17,11 +17,11 @@ enum {
 static const char *const STATE_NAMES[RESIDENT_STATES] = {
     "starting",  "idle",      "watching", "probing", "probed",
     "acquiring", "verifying", "serving",  "barred"};
-static const char *const CAUSE_NAMES[CAUSES] = {[TOLD_IDLE] = "order idle",
-                                                [TOLD_WATCH] = "order watch",
-                                                [TOLD_PROBE] = "order probe",
-                                                [TOLD_HOLD] = "order hold",
-                                                [TOLD_BARRED] = "order barred",
+static const char *const CAUSE_NAMES[CAUSES] = {[TOLD_IDLE] = "told idle",
+                                                [TOLD_WATCH] = "told watch",
+                                                [TOLD_PROBE] = "told probe",
+                                                [TOLD_HOLD] = "told hold",
+                                                [TOLD_BARRED] = "told barred",
                                                 [VERIFIED] = "verified",
                                                 [DUE] = "due",
                                                 [GRANTED] = "granted",
@@ -67,7 +67,7 @@ static const char *feed(struct resident_event event)
     event.now_ms = now_ms;
     event.filter = filter;
     event.unfit = unfit;
-    resident_core_step(&core, &event, &effects);
+    resident_core_handle(&core, &event, &effects);
     names[0] = '\0';
     for (size_t i = 0; i < effects.count; i++)
         fprintf(out, "%s%s", i > 0 ? " " : "",
@@ -93,15 +93,16 @@ static const char *answer(struct step_grant grant)
         .kind = RESIDENT_ON_GRANT, .grant = grant, .armed = filter.works});
 }
 
-static const char *say(struct step_order order)
+static const char *say(struct step_instruction instruction)
 {
-    return feed(
-        (struct resident_event){.kind = RESIDENT_ON_ORDER, .order = &order});
+    return feed((struct resident_event){.kind = RESIDENT_ON_INSTRUCTION,
+                                        .instruction = &instruction});
 }
 
-static void finish_step(enum failover_order order)
+static void finish_step(enum failover_instruction instruction)
 {
-    say((struct step_order){.order = order, .wanted = true, .final = true});
+    say((struct step_instruction){
+        .instruction = instruction, .wanted = true, .final = true});
     tell(RESIDENT_ON_STEP_END);
 }
 
@@ -123,8 +124,9 @@ static void begin_step(void)
     assert_string_equal(tick_after(0), "step");
 }
 
-/* Until the first step has given this order. The second assessment never ends. */
-static void begin(struct simulation simulation, enum failover_order order)
+/* Until the first step has given this instruction. The second assessment never ends. */
+static void begin(struct simulation simulation,
+                  enum failover_instruction instruction)
 {
     core = resident_core_new(LEASE_MS);
     filter = (struct resident_filter){.works = true};
@@ -135,7 +137,7 @@ static void begin(struct simulation simulation, enum failover_order order)
     begin_step();
     tell(RESIDENT_ON_CIB);
     assert_string_equal(tick_after(0), "assess");
-    finish_step(order);
+    finish_step(instruction);
 }
 
 static void begin_serving(struct simulation simulation)
@@ -180,7 +182,7 @@ static enum resident_state target_of(enum resident_state from, enum cause cause)
 }
 
 /* A state that asked without a row for each answer would never ask again. */
-static void every_order_and_every_answer_has_exactly_one_row(void **state)
+static void every_instruction_and_every_answer_has_exactly_one_row(void **state)
 {
     (void)state;
     for (unsigned from = 0; from < RESIDENT_STATES; from++) {
@@ -308,7 +310,8 @@ static void a_step_from_before_a_lapse_admits_no_clients(void **state)
     assert_int_equal(core.state, RESIDENT_VERIFYING);
     assert_string_equal(tick_after(0), "step");
     assert_true(last_value() & STEP_LAPSED);
-    say((struct step_order){.order = FAILOVER_KEEP, .counted = true});
+    say((struct step_instruction){.instruction = FAILOVER_KEEP,
+                                  .counted = true});
     finish_step(FAILOVER_HOLD);
     assert_string_equal(tick_after(0), "arm ask");
     assert_string_equal(answer(BACKED), "open end");
@@ -327,7 +330,8 @@ static void a_lapse_is_passed_on_until_a_step_has_counted_it(void **state)
     finish_step(FAILOVER_BARRED);
     begin_step();
     assert_true(last_value() & STEP_LAPSED);
-    say((struct step_order){.order = FAILOVER_KEEP, .counted = true});
+    say((struct step_instruction){.instruction = FAILOVER_KEEP,
+                                  .counted = true});
     tell(RESIDENT_ON_STEP_END);
     begin_step();
     assert_false(last_value() & STEP_LAPSED);
@@ -339,7 +343,7 @@ static void a_pause_beyond_the_longest_lease_is_no_false_alarm(void **state)
     for (uint64_t beyond_ms = 0; beyond_ms <= 1; beyond_ms++) {
         begin_serving(FIRST);
         tick_after(core.lease.valid_until_ms - now_ms +
-                   core.order.configured_ms * STEP_LONGEST + beyond_ms);
+                   core.instruction.configured_ms * STEP_LONGEST + beyond_ms);
         assert_string_equal(answer(BACKED), "lapse end");
         assert_string_equal(tell(RESIDENT_ON_RENEWED), "step");
         assert_int_equal(last_value() & STEP_LAPSED,
@@ -352,11 +356,12 @@ static void a_barred_primary_keeps_its_filter_and_asks_no_more(void **state)
     (void)state;
     begin_serving(FIRST);
     begin_step();
-    assert_string_equal(say((struct step_order){.order = FAILOVER_BARRED}),
-                        "close release announce");
+    assert_string_equal(
+        say((struct step_instruction){.instruction = FAILOVER_BARRED}),
+        "close release announce");
     assert_string_equal(tick_after(LEASE_MS), "");
-    assert_string_equal(say((struct step_order){.order = FAILOVER_IDLE}),
-                        "remove");
+    assert_string_equal(
+        say((struct step_instruction){.instruction = FAILOVER_IDLE}), "remove");
 }
 
 static void a_filter_that_fails_is_not_opened_and_is_reported(void **state)
@@ -403,22 +408,23 @@ static void a_suspended_lease_is_asked_for_after_the_next_step(void **state)
     assert_string_equal(answer((struct step_grant){.wait_ms = 50}),
                         "lapse end");
     assert_string_equal(tell(RESIDENT_ON_RENEWED), "step");
-    assert_string_equal(say((struct step_order){.order = FAILOVER_PROBE,
-                                                .wanted = true,
-                                                .final = true}),
-                        "server remove");
+    assert_string_equal(
+        say((struct step_instruction){
+            .instruction = FAILOVER_PROBE, .wanted = true, .final = true}),
+        "server remove");
     filter.enforced = false;
     assert_string_equal(tick_after(0), "");
     tell(RESIDENT_ON_STEP_END);
     assert_string_equal(tick_after(0), "step");
-    assert_string_equal(tick_after(ORDER_MS), "ask");
+    assert_string_equal(tick_after(INSTRUCTION_MS), "ask");
 }
 
 static void begin_preparing(void)
 {
     begin(FIRST, FAILOVER_IDLE);
     begin_step();
-    say((struct step_order){.order = FAILOVER_PROBE, .prepares = true});
+    say((struct step_instruction){.instruction = FAILOVER_PROBE,
+                                  .prepares = true});
     assert_string_equal(tick_after(0), "ask");
     answer((struct step_grant){.held = true});
     assert_string_equal(tell(RESIDENT_ON_RENEWED), "");
@@ -442,8 +448,9 @@ static void a_successor_gets_its_filter_within_its_step(void **state)
     assert_string_equal(put_filter_in_place(), "prepared");
     finish_step(FAILOVER_HOLD);
     assert_int_equal(core.state, RESIDENT_SERVING);
-    assert_string_equal(say((struct step_order){.order = FAILOVER_IDLE}),
-                        "remove release");
+    assert_string_equal(
+        say((struct step_instruction){.instruction = FAILOVER_IDLE}),
+        "remove release");
     begin_preparing();
     tell(RESIDENT_ON_STEP_END);
     assert_string_equal(put_filter_in_place(), "step");
@@ -483,7 +490,7 @@ static void without_voters_the_filter_stays_in_maintenance(void **state)
     assert_int_equal(core.state, RESIDENT_ACQUIRING);
 }
 
-static void an_unanswered_request_leaves_time_for_an_order(void **state)
+static void an_unanswered_request_leaves_time_for_an_instruction(void **state)
 {
     (void)state;
     refuse_for_long(FIRST);
@@ -561,12 +568,12 @@ static void a_standby_leaves_the_lease_to_better_candidates(void **state)
     assert_string_equal(answer(BACKED), "release end");
 }
 
-static void lengthen_lease(enum failover_order order)
+static void lengthen_lease(enum failover_instruction instruction)
 {
-    say((struct step_order){.order = order,
-                            .wanted = true,
-                            .lease_ms = 1600,
-                            .configured_ms = LEASE_MS});
+    say((struct step_instruction){.instruction = instruction,
+                                  .wanted = true,
+                                  .lease_ms = 1600,
+                                  .configured_ms = LEASE_MS});
 }
 
 static void false_alarms_delay_no_offer_and_no_candidate(void **state)
@@ -645,7 +652,8 @@ static void an_old_simulation_closes_no_successor(void **state)
     begin(nobody, FAILOVER_IDLE);
     assert_false(is_told_to_close());
     begin_step();
-    say((struct step_order){.order = FAILOVER_IDLE, .wanted = true, .term = 7});
+    say((struct step_instruction){
+        .instruction = FAILOVER_IDLE, .wanted = true, .term = 7});
     tell(RESIDENT_ON_STEP_END);
     for (nobody.term = 6; nobody.term <= 7; nobody.term++) {
         assess(nobody);
@@ -689,8 +697,10 @@ static void a_lease_from_an_earlier_term_is_asked_for_again(void **state)
     assert_string_equal(tick_after(LEASE_MS), "ask");
     answer(BACKED);
     assert_string_equal(tell(RESIDENT_ON_RENEWED), "interrupt");
-    say((struct step_order){
-        .order = FAILOVER_WATCH, .wanted = true, .final = true, .term = 1});
+    say((struct step_instruction){.instruction = FAILOVER_WATCH,
+                                  .wanted = true,
+                                  .final = true,
+                                  .term = 1});
     tell(RESIDENT_ON_STEP_END);
     assert_string_equal(tick_after(0), "ask");
     answer((struct step_grant){.wait_ms = LEASE_MS});
@@ -707,12 +717,12 @@ static void steps_that_fail_or_ask_for_more_are_spaced_out(void **state)
     begin_step();
     for (uint64_t ms = AGAIN_MS; ms <= 3200; ms *= 2) {
         if (ms >= 400)
-            say((struct step_order){.again = true});
+            say((struct step_instruction){.again = true});
         tell(RESIDENT_ON_STEP_END);
         assert_int_equal(effects.wake_ms, now_ms + ms);
         assert_string_equal(tick_after(ms), "step");
     }
-    say((struct step_order){.again = true, .applying = true});
+    say((struct step_instruction){.again = true, .applying = true});
     tell(RESIDENT_ON_STEP_END);
     assert_string_equal(tick_after(SETTLED_MS), "step");
     finish_step(FAILOVER_IDLE);
@@ -727,7 +737,8 @@ static uint64_t follow_after(enum resident_event_kind first,
     begin_step();
     tell(first);
     tell(second);
-    say((struct step_order){.final = true, .again = true, .followed = true});
+    say((struct step_instruction){
+        .final = true, .again = true, .followed = true});
     tell(RESIDENT_ON_STEP_END);
     return effects.wake_ms - now_ms;
 }
@@ -745,10 +756,11 @@ static void the_process_ends_only_without_filter_and_step(void **state)
     (void)state;
     begin_serving(FIRST);
     begin_step();
-    say((struct step_order){.order = FAILOVER_BARRED, .final = true});
+    say((struct step_instruction){.instruction = FAILOVER_BARRED,
+                                  .final = true});
     tell(RESIDENT_ON_STEP_END);
     begin_step();
-    say((struct step_order){.order = FAILOVER_IDLE, .final = true});
+    say((struct step_instruction){.instruction = FAILOVER_IDLE, .final = true});
     filter.enforced = false;
     assert_string_equal(tick_after(0), "");
     tell(RESIDENT_ON_STEP_END);
@@ -758,7 +770,8 @@ static void the_process_ends_only_without_filter_and_step(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(every_order_and_every_answer_has_exactly_one_row),
+        cmocka_unit_test(
+            every_instruction_and_every_answer_has_exactly_one_row),
         cmocka_unit_test(only_a_grant_begins_a_lease_and_only_a_step_verifies),
         cmocka_unit_test(the_manual_has_every_state_and_only_true_arrows),
         cmocka_unit_test(a_primary_renews_while_a_step_hangs),
@@ -772,7 +785,7 @@ int main(void)
         cmocka_unit_test(a_suspended_lease_is_asked_for_after_the_next_step),
         cmocka_unit_test(a_successor_gets_its_filter_within_its_step),
         cmocka_unit_test(without_voters_the_filter_stays_in_maintenance),
-        cmocka_unit_test(an_unanswered_request_leaves_time_for_an_order),
+        cmocka_unit_test(an_unanswered_request_leaves_time_for_an_instruction),
         cmocka_unit_test(an_unfit_primary_offers_its_lease_ever_more_rarely),
         cmocka_unit_test(an_unmanaged_primary_offers_nothing),
         cmocka_unit_test(a_standby_leaves_the_lease_to_better_candidates),

@@ -17,11 +17,12 @@ static void a_step_does_not_rely_on_a_filter_that_it_removes(void **state)
                                          "b 2 member 1:10\n\nahead 3 b\n",
                                   &record),
                      0);
-    enum failover_order order = failover_order(&failover, &record, &lease);
+    enum failover_instruction instruction =
+        failover_instruction(&failover, &record, &lease);
 
-    assert_true(
-        failover_urgent_order(&failover, &record, &lease, false, &order));
-    assert_int_equal(order, FAILOVER_IDLE);
+    assert_true(failover_urgent_instruction(&failover, &record, &lease, false,
+                                            &instruction));
+    assert_int_equal(instruction, FAILOVER_IDLE);
     assert_false(lease.filtered || lease.backed);
 }
 
@@ -29,7 +30,7 @@ static void a_stall_bars_a_target_but_not_the_primary(void **state)
 {
     const struct failover primary = {.self = "a"}, target = {.self = "b"};
     struct failover_lease lease = {.filtered = true};
-    enum failover_order order = FAILOVER_HOLD;
+    enum failover_instruction instruction = FAILOVER_HOLD;
 
     (void)state;
     assert_int_equal(
@@ -37,12 +38,14 @@ static void a_stall_bars_a_target_but_not_the_primary(void **state)
                      "node a 2 - 1:10\nnode b 2 member 1:10\n\nleased 2\n",
                      &record),
         0);
-    assert_true(failover_urgent_order(&primary, &record, &lease, true, &order));
-    assert_int_equal(order, FAILOVER_HOLD);
-    assert_false(
-        failover_urgent_order(&target, &record, &lease, false, &order));
-    assert_true(failover_urgent_order(&target, &record, &lease, true, &order));
-    assert_int_equal(order, FAILOVER_BARRED);
+    assert_true(failover_urgent_instruction(&primary, &record, &lease, true,
+                                            &instruction));
+    assert_int_equal(instruction, FAILOVER_HOLD);
+    assert_false(failover_urgent_instruction(&target, &record, &lease, false,
+                                             &instruction));
+    assert_true(failover_urgent_instruction(&target, &record, &lease, true,
+                                            &instruction));
+    assert_int_equal(instruction, FAILOVER_BARRED);
 }
 
 static int read_record(void *context, struct record *out)

@@ -880,13 +880,13 @@ static void no_needless_loss_is_advised(void **state)
     assert_null(strstr(decision.why, "on_possible_loss"));
 }
 
-static enum failover_order order_for(const char *self)
+static enum failover_instruction order_for(const char *self)
 {
     const struct failover failover = {.self = self, .policy.acks = 1};
     const struct failover_lease lease = {
         .managed = true, .wanted = true, .backed = true, .filtered = true};
 
-    return failover_order(&failover, &record, &lease);
+    return failover_instruction(&failover, &record, &lease);
 }
 
 static void an_overtaken_primary_keeps_its_filter_shut(void **state)

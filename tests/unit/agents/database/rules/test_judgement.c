@@ -12,7 +12,7 @@ static void pass(struct node *node, uint64_t ms)
 {
     while (ms-- > 0)
         node->view =
-            judgement_step(&node->judgement, ++node->now_ms, node->since_ms);
+            judgement_update(&node->judgement, ++node->now_ms, node->since_ms);
 }
 
 static struct node with_fault(enum pulse_fault fault, uint64_t timeout_ms)

@@ -1,4 +1,4 @@
-#include "agents/database/redis/server/trial.h"
+#include "agents/database/redis/server/rehearsal.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -53,13 +53,13 @@ static int rate(const char *place, const char *line, const char *directive,
  * Finds the file and line of an error. The server names only a line without its
  * file, or only the setting.
  */
-static void find_place(struct redis_trial *trial, const char *directive,
+static void find_place(struct redis_rehearsal *rehearsal, const char *directive,
                        const char *evidence, char place[PLACE_BYTES])
 {
     int best = 1;
 
-    snprintf(place, PLACE_BYTES, "%s", trial->path);
-    for (const char *at = buf_text(&trial->flat), *line; *at != '\0';
+    snprintf(place, PLACE_BYTES, "%s", rehearsal->path);
+    for (const char *at = buf_text(&rehearsal->flat), *line; *at != '\0';
          at = strchr(line, '\n') + 1) {
         line = strchr(at, '\n') + 1;
         const int fit = rate(at, line, directive, evidence);
@@ -72,34 +72,38 @@ static void find_place(struct redis_trial *trial, const char *directive,
     }
 }
 
-static enum redis_verdict reject(struct redis_trial *trial,
+static enum redis_verdict reject(struct redis_rehearsal *rehearsal,
                                  const char *directive, const char *evidence,
                                  const char *why)
 {
     char place[PLACE_BYTES];
 
-    find_place(trial, directive, evidence, place);
-    snprintf(trial->fault, sizeof trial->fault, "%s: %.110s", place, why);
+    find_place(rehearsal, directive, evidence, place);
+    snprintf(rehearsal->fault, sizeof rehearsal->fault, "%s: %.110s", place,
+             why);
     return REDIS_REJECTED;
 }
 
-enum redis_verdict redis_trial_reject(struct redis_trial *trial,
-                                      const char *directive, const char *why)
+enum redis_verdict redis_rehearsal_reject(struct redis_rehearsal *rehearsal,
+                                          const char *directive,
+                                          const char *why)
 {
-    const size_t len = strlen(trial->path);
+    const size_t len = strlen(rehearsal->path);
 
-    if (strncmp(why, trial->path, len) == 0 && strncmp(why + len, ": ", 2) == 0)
+    if (strncmp(why, rehearsal->path, len) == 0 &&
+        strncmp(why + len, ": ", 2) == 0)
         why += len + 2;
-    return reject(trial, directive, why, why);
+    return reject(rehearsal, directive, why, why);
 }
 
 /*
  * The fault names only the line of the ACL file, because the server's own
  * message may quote a password.
  */
-static bool find_acl_error(struct redis_trial *trial, const char *output)
+static bool find_acl_error(struct redis_rehearsal *rehearsal,
+                           const char *output)
 {
-    const char *name = trial->config.values[REDIS_SET_ACLFILE];
+    const char *name = rehearsal->config.values[REDIS_SET_ACLFILE];
     const char *at = strstr(output, "because of ACL errors");
     char path[REDIS_PATH_BYTES];
     const char *number;
@@ -113,13 +117,13 @@ static bool find_acl_error(struct redis_trial *trial, const char *output)
 
     if (line == 0)
         return false;
-    redis_config_path(&trial->config, name, path, sizeof path);
-    snprintf(trial->fault, sizeof trial->fault,
+    redis_config_path(&rehearsal->config, name, path, sizeof path);
+    snprintf(rehearsal->fault, sizeof rehearsal->fault,
              "%.140s line %d: the server rejects this account", path, line);
     return true;
 }
 
-static enum redis_verdict read_verdict(struct redis_trial *trial,
+static enum redis_verdict read_verdict(struct redis_rehearsal *rehearsal,
                                        const char *output)
 {
     char why[REDIS_CONFIG_WHY_BYTES], directive[64] = "";
@@ -127,7 +131,7 @@ static enum redis_verdict read_verdict(struct redis_trial *trial,
     if (strstr(output, "loading DB") != NULL ||
         strstr(output, "loading the DB") != NULL)
         return REDIS_ACCEPTED;
-    if (find_acl_error(trial, output))
+    if (find_acl_error(rehearsal, output))
         return REDIS_REJECTED;
     if (!redis_refusal_explain(output, why, sizeof why) ||
         sscanf(why, "%63[^ :]", directive) != 1 ||
@@ -135,14 +139,15 @@ static enum redis_verdict read_verdict(struct redis_trial *trial,
         return REDIS_UNDECIDED;
     const char *rest = strstr(why, ": ");
 
-    return reject(trial, directive, output,
+    return reject(rehearsal, directive, output,
                   rest != NULL && strstr(output, "at line ") != NULL ? rest + 2
                                                                      : why);
 }
 
 /* --- the process --- */
 
-static void make_command(const struct ocf *ocf, const struct redis_trial *trial,
+static void make_command(const struct ocf *ocf,
+                         const struct redis_rehearsal *rehearsal,
                          struct argv *argv)
 {
     static const char *const options[][2] = {{"port", "0"},
@@ -160,7 +165,7 @@ static void make_command(const struct ocf *ocf, const struct redis_trial *trial,
                                              {"appenddirname", "hotwarm.none"},
                                              {"dbfilename", "."}};
     const char *const words[] = {"/bin/sh", "-c", "exec \"$0\" \"$@\" 2>&1",
-                                 redis_paths_binary(ocf), trial->path};
+                                 redis_paths_binary(ocf), rehearsal->path};
 
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
         argv_add(argv, "%s", words[i]);
@@ -169,30 +174,31 @@ static void make_command(const struct ocf *ocf, const struct redis_trial *trial,
         argv_add(argv, "%s", options[i][1]);
     }
     /*
-     * The trial has no TLS port, so only this option makes the server read the
+     * The rehearsal has no TLS port, so only this option makes the server read the
      * TLS files.
      */
-    if (atoi(trial->config.values[REDIS_SET_TLS_PORT]) != 0)
+    if (atoi(rehearsal->config.values[REDIS_SET_TLS_PORT]) != 0)
         argv_add_text(argv, "--tls-replication yes");
     /*
      * tls-replication needs a certificate authority, which a server that
-     * verifies nobody may lack. So the trial gets a dummy.
+     * verifies nobody may lack. So the rehearsal gets a dummy.
      */
-    if (atoi(trial->config.values[REDIS_SET_TLS_PORT]) != 0 &&
-        strcasecmp(trial->config.values[REDIS_SET_TLS_AUTH], "no") == 0 &&
-        !redis_config_replicates_with_tls(&trial->config))
+    if (atoi(rehearsal->config.values[REDIS_SET_TLS_PORT]) != 0 &&
+        strcasecmp(rehearsal->config.values[REDIS_SET_TLS_AUTH], "no") == 0 &&
+        !redis_config_replicates_with_tls(&rehearsal->config))
         argv_add_text(argv, "--tls-ca-cert-dir /");
-    if (*trial->acl != '\0') {
+    if (*rehearsal->acl != '\0') {
         argv_add(argv, "--aclfile");
-        argv_add(argv, "%s", trial->acl);
+        argv_add(argv, "%s", rehearsal->acl);
     }
 }
 
-enum redis_verdict redis_trial_run(const struct ocf *ocf,
-                                   struct redis_trial *trial, uint64_t until_ms)
+enum redis_verdict redis_rehearsal_run(const struct ocf *ocf,
+                                       struct redis_rehearsal *rehearsal,
+                                       uint64_t until_ms)
 {
     const struct smallfile_dir rundir = {.path = ocf_text(ocf, REDIS_RUNDIR),
-                                         .uid = trial->config.uid,
+                                         .uid = rehearsal->config.uid,
                                          .gid = AS_USER_GROUP};
     char output[OUTPUT_BYTES] = "", socket[32];
     enum redis_verdict verdict = REDIS_UNDECIDED;
@@ -202,7 +208,7 @@ enum redis_verdict redis_trial_run(const struct ocf *ocf,
 
     if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0)
         return verdict;
-    make_command(ocf, trial, &argv);
+    make_command(ocf, rehearsal, &argv);
     /*
      * The server refuses to start unless it listens somewhere, so it gets a
      * socket of its own.
@@ -210,16 +216,18 @@ enum redis_verdict redis_trial_run(const struct ocf *ocf,
     snprintf(socket, sizeof socket, ".t%d", (int)getpid());
     argv_add(&argv, "--unixsocket");
     argv_add(&argv, "%s/%s", rundir.path, socket);
-    trial->ended =
+    rehearsal->ended =
         launch_start_as(&launch, argv.words, rundir.uid, ends[1]) == 0 &&
         launch_finish(&launch, until_ms) && launch.status != 128 + SIGKILL;
-    if (trial->ended && read(ends[0], output, sizeof output - 1) > 0)
-        verdict = read_verdict(trial, output);
-    snprintf(trial->last_line, sizeof trial->last_line, "%s",
-             trial->ended ? "it ends without a message" : "no answer in time");
+    if (rehearsal->ended && read(ends[0], output, sizeof output - 1) > 0)
+        verdict = read_verdict(rehearsal, output);
+    snprintf(rehearsal->last_line, sizeof rehearsal->last_line, "%s",
+             rehearsal->ended ? "it ends without a message"
+                              : "no answer in time");
     for (char *rest = output, *line; (line = strsep(&rest, "\n")) != NULL;) {
         if (*line != '\0')
-            snprintf(trial->last_line, sizeof trial->last_line, "%s", line);
+            snprintf(rehearsal->last_line, sizeof rehearsal->last_line, "%s",
+                     line);
     }
     smallfile_remove(&rundir, socket);
     explicit_bzero(output, sizeof output);

@@ -1,27 +1,27 @@
-/* order_step: a driver's part of an order (tools/order/order.h).
+/* order_task: a driver's part of an order (tools/order/order.h).
  *
  * WHAT
- *   Each step is one call of the agent's internal action `order`, as root, with the resource's
+ *   Each task is one call of the agent's internal action `order`, as root, with the resource's
  *   parameters. Standard input has its name and its arguments, each ended by NUL.
  *
  *      standard output    the result, for the command
  *      standard error     its last line is shown as progress; after a failure, as the reason
  *      exit code          0: done
  *
- *   A step must be repeatable after an interruption at any point. It runs beside Pacemaker's actions,
+ *   A task must be repeatable after an interruption at any point. It runs beside Pacemaker's actions,
  *   unless it takes the turn (node/turn.h). The server may be stopped, and its directory empty.
  *   Soon after ocf_deadline_ms its process group is killed. A process that is to outlast it needs its
  *   own session and its own output.
  *
- *   Nodes are upgraded one by one, so a step whose arguments or result change needs a new name.
+ *   Nodes are upgraded one by one, so a task whose arguments or result change needs a new name.
  */
-#ifndef HOTWARM_AGENTS_DATABASE_ORDER_ORDER_STEP_H
-#define HOTWARM_AGENTS_DATABASE_ORDER_ORDER_STEP_H
+#ifndef HOTWARM_AGENTS_DATABASE_ORDER_ORDER_TASK_H
+#define HOTWARM_AGENTS_DATABASE_ORDER_ORDER_TASK_H
 
 #include "agents/database/driver.h"
 
-/* The descriptor of the lock. Other steps wait while it is open. */
-enum { ORDER_STEP_LOCK_FD = 100 };
+/* The descriptor of the lock. Other tasks wait while it is open. */
+enum { ORDER_TASK_LOCK_FD = 100 };
 
 struct action;
 
@@ -36,24 +36,24 @@ struct order_call {
 };
 
 /* A table of these ends with {0}, and is listed in `orders` of struct database_kind. */
-struct order_step {
+struct order_task {
     const char *name; /* KIND-VERB, or a pattern such as KIND-* */
     size_t needs;     /* the least number of arguments */
     int (*run)(const struct order_call *call);
 };
 
-/* For the action: reads the name and the arguments, and runs that step. */
-int order_step_perform(struct order_call call);
+/* For the action: reads the name and the arguments, and runs that task. */
+int order_task_perform(struct order_call call);
 
 /* Prints a line of progress, or a reason of any length. */
-void order_step_say(const char *format, ...)
+void order_task_say(const char *format, ...)
     __attribute__((format(printf, 1, 2)));
-#define ORDER_STEP_FAIL(...) (order_step_say(__VA_ARGS__), 1)
+#define ORDER_TASK_FAIL(...) (order_task_say(__VA_ARGS__), 1)
 
-/* Runs a program as that user, in /, with the step's output, and returns its exit code. A name without
+/* Runs a program as that user, in /, with the task's output, and returns its exit code. A name without
  * a slash is that of an installed script. `input` is its standard input, and may be NULL. */
-int order_step_run(uid_t uid, const char *input, const char *const *argv);
-#define ORDER_STEP_RUN(uid, input, ...)                                        \
-    order_step_run(uid, input, (const char *const[]){__VA_ARGS__, NULL})
+int order_task_run(uid_t uid, const char *input, const char *const *argv);
+#define ORDER_TASK_RUN(uid, input, ...)                                        \
+    order_task_run(uid, input, (const char *const[]){__VA_ARGS__, NULL})
 
 #endif

@@ -1,7 +1,7 @@
-/* config_step: a node's part of `hotwarm config`, for any driver.
+/* config_task: a node's part of `hotwarm config`, for any driver.
  *
  * WHAT
- *   Only the main file is edited, and so that it wins over those that it includes. Each step takes
+ *   Only the main file is edited, and so that it wins over those that it includes. Each task takes
  *   ID VERB WORD…. The verb "settings" takes NAME=VALUE, or NAME for a reset; the others edit pg_hba.conf.
  *
  *      config-show      prints NAME, VALUE and PLACE with tabs between them
@@ -21,11 +21,11 @@
  *   config-check passes only if the server accepts the whole edited configuration, and takes each new
  *   value from it.
  */
-#ifndef HOTWARM_AGENTS_DATABASE_ORDER_CONFIG_STEP_H
-#define HOTWARM_AGENTS_DATABASE_ORDER_CONFIG_STEP_H
+#ifndef HOTWARM_AGENTS_DATABASE_ORDER_CONFIG_TASK_H
+#define HOTWARM_AGENTS_DATABASE_ORDER_CONFIG_TASK_H
 
 #include "agents/database/order/config_file.h"
-#include "agents/database/order/order_step.h"
+#include "agents/database/order/order_task.h"
 
 enum { CONFIG_NAME_BYTES = 512, CONFIG_LOGIN_MS = 15000 };
 
@@ -47,10 +47,10 @@ struct config_setting {
 
 /* Sets the refusal for one of the agent's settings. `parameters` has " SETTING=PARAMETER " for those that a
  * parameter of the resource sets. */
-void config_step_refuse_agents(struct config_setting *setting,
+void config_task_refuse_agents(struct config_setting *setting,
                                const char *parameters);
 
-/* Functions that return int return 0, or fail as a step does. */
+/* Functions that return int return 0, or fail as a task does. */
 struct config_driver {
     /* A line is NAME, `equals`, and the quoted value. `heading`, if any, begins the server's lines. */
     const char *equals, *heading;
@@ -82,7 +82,7 @@ struct config_driver {
     int (*foresee)(void *context, const char *path, const struct argv *names,
                    struct argv *values);
 
-    /* Calls config_step_report for each check. */
+    /* Calls config_task_report for each check. */
     void (*log_in)(void *context, const char *const *words);
 
     /* Each may be NULL. `set` gets all that need no restart, as NAME=VALUE or NAME, because a server may
@@ -92,22 +92,22 @@ struct config_driver {
     int (*confirm)(void *context);
 };
 
-int config_step_run(const struct order_call *call,
+int config_task_run(const struct order_call *call,
                     const struct config_driver *driver);
 
 /* For `log_in`. `why` is "" if the check has passed. */
-void config_step_report(const char *check, const char *why);
+void config_task_report(const char *check, const char *why);
 
-/* Fails as a step does, with a server's message that may quote a secret. */
-int config_step_fail(const char *lead, const char *message);
+/* Fails as a task does, with a server's message that may quote a secret. */
+int config_task_fail(const char *lead, const char *message);
 
 /* The line's first word, in lower case. */
-void config_step_name_of(const char *line, char name[CONFIG_NAME_BYTES]);
+void config_task_name_of(const char *line, char name[CONFIG_NAME_BYTES]);
 
 /* Of NAME=VALUE; NULL for a reset. */
-const char *config_step_value_of(const char *word);
+const char *config_task_value_of(const char *word);
 
 /* fnmatch with extended patterns, in any letter case. */
-bool config_step_matches(const char *pattern, const char *text);
+bool config_task_matches(const char *pattern, const char *text);
 
 #endif

@@ -1,4 +1,4 @@
-#include "agents/database/order/order_step.h"
+#include "agents/database/order/order_task.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -15,7 +15,7 @@
 #include "agents/common/launch.h"
 #include "agents/common/paths.h"
 
-void order_step_say(const char *format, ...)
+void order_task_say(const char *format, ...)
 {
     va_list list;
 
@@ -25,7 +25,7 @@ void order_step_say(const char *format, ...)
     fputc('\n', stderr);
 }
 
-int order_step_run(uid_t uid, const char *input, const char *const *argv)
+int order_task_run(uid_t uid, const char *input, const char *const *argv)
 {
     const char *path =
         strchr(*argv, '/') != NULL ? *argv : paths_libexec(*argv);
@@ -43,7 +43,7 @@ int order_step_run(uid_t uid, const char *input, const char *const *argv)
         _exit(127);
     }
     if (pid < 0 || TEMP_FAILURE_RETRY(waitpid(pid, &status, 0)) < 0)
-        return ORDER_STEP_FAIL("cannot run %s: %s", path, strerror(errno));
+        return ORDER_TASK_FAIL("cannot run %s: %s", path, strerror(errno));
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
@@ -52,23 +52,23 @@ static int dispatch(const struct order_call *call)
     const struct database_kind *kind = ocf_kind(call->ocf);
 
     for (size_t i = 0; kind->orders != NULL && kind->orders[i] != NULL; i++) {
-        for (const struct order_step *step = kind->orders[i];
-             step->name != NULL; step++) {
-            if (fnmatch(step->name, call->name, 0) == 0 &&
-                call->count >= step->needs)
-                return step->run(call);
+        for (const struct order_task *task = kind->orders[i];
+             task->name != NULL; task++) {
+            if (fnmatch(task->name, call->name, 0) == 0 &&
+                call->count >= task->needs)
+                return task->run(call);
         }
     }
-    order_step_say(
+    order_task_say(
         "its hotwarm is too old for this command (step %s): upgrade it first",
         call->name);
     return OCF_ERR_UNIMPLEMENTED;
 }
 
 /*
- * The worker sets an alarm for this process, so that the step ends even if the
- * worker is killed. The whole group must end: the step's programs do not hold
- * the lock, and would run beside the next step.
+ * The worker sets an alarm for this process, so that the task ends even if the
+ * worker is killed. The whole group must end: the task's programs do not hold
+ * the lock, and would run beside the next task.
  */
 static void end_group(int number)
 {
@@ -76,14 +76,14 @@ static void end_group(int number)
     kill(getpgrp() == getpid() ? 0 : getpid(), SIGKILL);
 }
 
-int order_step_perform(struct order_call call)
+int order_task_perform(struct order_call call)
 {
     struct argv words = {0};
     char *word = NULL;
     size_t size = 0;
     int code = OCF_ERR_ARGS;
 
-    fcntl(ORDER_STEP_LOCK_FD, F_SETFD, FD_CLOEXEC);
+    fcntl(ORDER_TASK_LOCK_FD, F_SETFD, FD_CLOEXEC);
     signal(SIGALRM, end_group);
     while (getdelim(&word, &size, '\0', stdin) > 0)
         argv_add(&words, "%s", word);

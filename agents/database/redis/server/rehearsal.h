@@ -1,4 +1,4 @@
-/* trial: asks the server's program whether it accepts a configuration.
+/* rehearsal: asks the server's program whether it accepts a configuration.
  *
  * WHAT
  *   The program has no option for that. It is started as the server's user, without a port, and
@@ -8,15 +8,15 @@
  * INVARIANTS (tests/ocf/run-redis-configuration)
  *   It touches no file of a running server. A message holds no password (refusal.h).
  */
-#ifndef HOTWARM_AGENTS_DATABASE_REDIS_SERVER_TRIAL_H
-#define HOTWARM_AGENTS_DATABASE_REDIS_SERVER_TRIAL_H
+#ifndef HOTWARM_AGENTS_DATABASE_REDIS_SERVER_REHEARSAL_H
+#define HOTWARM_AGENTS_DATABASE_REDIS_SERVER_REHEARSAL_H
 
 #include "agents/database/redis/server/persistence.h"
 #include "lib/ocf.h"
 
 enum redis_verdict { REDIS_UNDECIDED = 0, REDIS_ACCEPTED, REDIS_REJECTED };
 
-struct redis_trial {
+struct redis_rehearsal {
     const char *path;
     const char *acl;            /* in place of the configured file; "": none */
     struct redis_config config; /* both as redis_config_flatten leaves them */
@@ -27,12 +27,13 @@ struct redis_trial {
         [REDIS_CONFIG_WHY_BYTES]; /* of its output; it may quote a password */
 };
 
-enum redis_verdict redis_trial_run(const struct ocf *ocf,
-                                   struct redis_trial *trial,
-                                   uint64_t until_ms);
+enum redis_verdict redis_rehearsal_run(const struct ocf *ocf,
+                                       struct redis_rehearsal *rehearsal,
+                                       uint64_t until_ms);
 
 /* Sets `fault`, with the place of that directive. Returns REDIS_REJECTED. */
-enum redis_verdict redis_trial_reject(struct redis_trial *trial,
-                                      const char *directive, const char *why);
+enum redis_verdict redis_rehearsal_reject(struct redis_rehearsal *rehearsal,
+                                          const char *directive,
+                                          const char *why);
 
 #endif

@@ -1,4 +1,4 @@
-#include "agents/database/order/drill_step.h"
+#include "agents/database/order/drill_task.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -21,7 +21,7 @@
 enum { PAUSE_MS = 10, SYN_MS = 30, SYN_MOST_MS = 900, ANSWER_MS = 10000 };
 enum { WRITERS = 4, WARM_UP = 50, NUMBERS = 1 << 20 };
 
-/* A file that the client's processes and the steps map. */
+/* A file that the client's processes and the tasks map. */
 struct journal {
     _Atomic uint64_t until_ms, last_ms, gap_ms;
     _Atomic unsigned next, count, errors, newest_writer;
@@ -30,7 +30,7 @@ struct journal {
     bool acknowledged[NUMBERS];
 };
 
-bool drill_step_fail(struct drill_link *link, const char *why)
+bool drill_task_fail(struct drill_link *link, const char *why)
 {
     snprintf(link->why, sizeof link->why, "%.500s", why);
     return false;
@@ -143,7 +143,7 @@ static bool await_writes(struct drill_link *link, struct journal *journal)
 
     while (journal->count < wanted) {
         if (ocf_now_ms() > MAX(began_ms, journal->last_ms) + ANSWER_MS)
-            return drill_step_fail(link, journal->why);
+            return drill_task_fail(link, journal->why);
         poll(NULL, 0, PAUSE_MS);
     }
     return true;
@@ -208,7 +208,7 @@ static bool use_journal(const struct order_call *call, struct drill_link *link)
     const int fd =
         open(path, O_RDWR | O_CLOEXEC | (starts ? O_CREAT | O_EXCL : 0), 0600);
     if (fd < 0)
-        return stops || drill_step_fail(link, "it has no journal of the drill");
+        return stops || drill_task_fail(link, "it has no journal of the drill");
     if (posix_fallocate(fd, 0, sizeof *journal) == 0)
         journal = mmap(NULL, sizeof *journal, PROT_READ | PROT_WRITE,
                        MAP_SHARED, fd, 0);
@@ -216,7 +216,7 @@ static bool use_journal(const struct order_call *call, struct drill_link *link)
     if (!starts)
         unlink(path);
     if (journal == MAP_FAILED)
-        return drill_step_fail(link, "the run directory is full");
+        return drill_task_fail(link, "the run directory is full");
     if (starts)
         return start(link, journal, strtoull(call->words[4], NULL, 10));
     if (stops)
@@ -251,7 +251,7 @@ static int run(const struct order_call *call)
         good = use_journal(call, &link);
     free(link.settings);
     const char *why = *link.why != '\0' ? link.why : call->database->trouble;
-    return good ? 0 : ORDER_STEP_FAIL("%s", why);
+    return good ? 0 : ORDER_TASK_FAIL("%s", why);
 }
 
-const struct order_step drill_steps[] = {{"drill-*", 5, run}, {0}};
+const struct order_task drill_tasks[] = {{"drill-*", 5, run}, {0}};

@@ -1,4 +1,4 @@
-#include "agents/database/order/config_step.h"
+#include "agents/database/order/config_task.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
@@ -10,7 +10,7 @@
 #include "agents/database/runtime/durable.h"
 #include "agents/database/runtime/run_dir.h"
 
-#define TRIAL ".hotwarm-trial"
+#define REHEARSAL ".hotwarm-trial"
 #define OLD ".hotwarm-old"
 
 struct job {
@@ -31,12 +31,12 @@ struct job {
     char kept_name[NAME_MAX];
 };
 
-bool config_step_matches(const char *pattern, const char *text)
+bool config_task_matches(const char *pattern, const char *text)
 {
     return fnmatch(pattern, text, FNM_EXTMATCH | FNM_CASEFOLD) == 0;
 }
 
-void config_step_name_of(const char *line, char name[CONFIG_NAME_BYTES])
+void config_task_name_of(const char *line, char name[CONFIG_NAME_BYTES])
 {
     snprintf(name, CONFIG_NAME_BYTES, "%.*s", (int)strcspn(line, " \t\r='#"),
              line);
@@ -44,12 +44,12 @@ void config_step_name_of(const char *line, char name[CONFIG_NAME_BYTES])
         *name = (char)tolower((unsigned char)*name);
 }
 
-const char *config_step_value_of(const char *word)
+const char *config_task_value_of(const char *word)
 {
     return strchr(word, '=') != NULL ? strchr(word, '=') + 1 : NULL;
 }
 
-void config_step_refuse_agents(struct config_setting *setting,
+void config_task_refuse_agents(struct config_setting *setting,
                                const char *parameters)
 {
     char key[CONFIG_NAME_BYTES + 2];
@@ -68,20 +68,20 @@ void config_step_refuse_agents(struct config_setting *setting,
                        : "");
 }
 
-void config_step_report(const char *check, const char *why)
+void config_task_report(const char *check, const char *why)
 {
     printf("%s %.*s\n", check, *why != '\0' ? (int)strcspn(why, "\n") : 2,
            *why != '\0' ? why : "ok");
 }
 
-int config_step_fail(const char *lead, const char *message)
+int config_task_fail(const char *lead, const char *message)
 {
     struct buf line = {0};
 
     config_secret_hide(message, &line);
-    for (char *at = buf_text(&line); (at = strstr(at, TRIAL)) != NULL;)
-        memmove(at, at + strlen(TRIAL), strlen(at + strlen(TRIAL)) + 1);
-    order_step_say("%s%s", lead, (const char *)line.data);
+    for (char *at = buf_text(&line); (at = strstr(at, REHEARSAL)) != NULL;)
+        memmove(at, at + strlen(REHEARSAL), strlen(at + strlen(REHEARSAL)) + 1);
+    order_task_say("%s%s", lead, (const char *)line.data);
     buf_free(&line);
     return 1;
 }
@@ -96,7 +96,7 @@ static struct config_setting *take(struct job *job, const char *word)
     buf_free(&setting->remedy);
     buf_free(&setting->warning);
     buf_free(&setting->notes);
-    *setting = (struct config_setting){.value = config_step_value_of(word)};
+    *setting = (struct config_setting){.value = config_task_value_of(word)};
     job->driver->name_of(word, setting->name);
     return setting;
 }
@@ -119,7 +119,7 @@ static void add_line(const struct job *job, struct buf *text)
     const char quote = job->driver->quote;
 
     if (job->driver->cumulative != NULL && *job->setting.value != '\0' &&
-        config_step_matches(job->driver->cumulative, job->setting.name))
+        config_task_matches(job->driver->cumulative, job->setting.name))
         buf_printf(text, "%s%s%c%c\n", job->setting.name, job->driver->equals,
                    quote, quote);
     buf_printf(text, "%s%s%c", job->setting.name, job->driver->equals, quote);
@@ -147,11 +147,11 @@ static size_t count_rivals(struct job *job, const struct argv *lines)
         driver->name_of(line, name);
         if (*line == '[' && driver->groups != NULL)
             other = strstr(line, driver->heading) != line &&
-                    config_step_matches(driver->groups, line);
+                    config_task_matches(driver->groups, line);
         const bool rival = other && strcasecmp(name, job->setting.name) == 0;
 
         job->grouped |= rival;
-        if (rival || config_step_matches("*([ \t!])include*", line))
+        if (rival || config_task_matches("*([ \t!])include*", line))
             count = i + 1;
     }
     return count;
@@ -159,7 +159,7 @@ static size_t count_rivals(struct job *job, const struct argv *lines)
 
 static bool is_among(const char *pattern, const char *name)
 {
-    return pattern != NULL && config_step_matches(pattern, name);
+    return pattern != NULL && config_task_matches(pattern, name);
 }
 
 /* Whether a line for the present setting stays beside the new one. A value such as ITEM=OFF replaces
@@ -268,7 +268,7 @@ static bool edit(struct job *job, const char *text, const char *word)
     return changed;
 }
 
-/* --- the steps --- */
+/* --- the tasks --- */
 
 static int show(struct job *job)
 {
@@ -295,7 +295,7 @@ static int show(struct job *job)
                    buf_text(all ? &shown : &setting->running),
                    buf_text(&setting->place));
         else if (!all)
-            rc = ORDER_STEP_FAIL("the server has no setting %s", setting->name);
+            rc = ORDER_TASK_FAIL("the server has no setting %s", setting->name);
         buf_free(&shown);
     }
     argv_free(&names);
@@ -314,7 +314,7 @@ static bool loads_plugin(const struct job *job)
     for (const char *const *word = job->words; *word != NULL; word++) {
         job->driver->name_of(*word, name);
         if (is_among(job->driver->loaders, name) &&
-            config_step_value_of(*word) != NULL)
+            config_task_value_of(*word) != NULL)
             return true;
     }
     return false;
@@ -349,7 +349,7 @@ static void check_setting(struct job *job, bool changed)
     const bool resets = setting->value == NULL,
                included = strstr(place, job->file.path) != place;
 
-    /* Only the trial knows the options of a new plugin. */
+    /* Only the rehearsal knows the options of a new plugin. */
     if (!setting->known && !resets && loads_plugin(job))
         setting->known = setting->restarts = true;
     if (is_refused(job, changed))
@@ -359,7 +359,7 @@ static void check_setting(struct job *job, bool changed)
         printf("note\t%s is also set in %s, which %s counts.\n", name,
                included ? place : "another section",
                resets ? "still" : "no longer");
-    if (!resets && config_step_matches("'*'", setting->value))
+    if (!resets && config_task_matches("'*'", setting->value))
         printf("note\tThe quotes become part of the value of %s.\n", name);
     fputs(buf_text(&setting->notes), stdout);
     if (setting->warning.len > 0 && !is_in_force(setting))
@@ -387,13 +387,14 @@ static int try_values(struct job *job, const char *path, const char *text)
     buf_printf(&repeated, "%s\n%s\n%s", text,
                driver->heading != NULL ? driver->heading : "",
                buf_text(&job->added));
-    int rc = driver->foresee(job->context, path, &job->names, &read) != 0 ||
-             config_file_write(&job->file, TRIAL, buf_text(&repeated)) != 0 ||
-             driver->foresee(job->context, path, &job->names, &wanted) != 0;
+    int rc =
+        driver->foresee(job->context, path, &job->names, &read) != 0 ||
+        config_file_write(&job->file, REHEARSAL, buf_text(&repeated)) != 0 ||
+        driver->foresee(job->context, path, &job->names, &wanted) != 0;
 
     for (size_t i = 0; rc == 0 && i < read.count && i < wanted.count; i++) {
         if (strcmp(read.words[i], wanted.words[i]) != 0)
-            rc = ORDER_STEP_FAIL("a later line of %s sets %s under another "
+            rc = ORDER_TASK_FAIL("a later line of %s sets %s under another "
                                  "name, and would win at the next start: "
                                  "remove that line",
                                  job->file.path, job->names.words[i]);
@@ -406,15 +407,15 @@ static int try_values(struct job *job, const char *path, const char *text)
 
 static int try_text(struct job *job, const char *text)
 {
-    char path[PATH_MAX + sizeof TRIAL];
+    char path[PATH_MAX + sizeof REHEARSAL];
 
-    snprintf(path, sizeof path, "%s" TRIAL, job->file.real);
+    snprintf(path, sizeof path, "%s" REHEARSAL, job->file.real);
     const int rc =
-        config_file_write(&job->file, TRIAL, text) != 0 ||
+        config_file_write(&job->file, REHEARSAL, text) != 0 ||
         job->driver->try_file(job->context, path,
                               job->rules ? NULL : buf_text(&job->added)) != 0 ||
         (job->names.count > 0 && try_values(job, path, text) != 0);
-    config_file_write(&job->file, TRIAL, NULL);
+    config_file_write(&job->file, REHEARSAL, NULL);
     return rc;
 }
 
@@ -433,7 +434,7 @@ static int check(struct job *job)
         text = buf_text(&job->edited);
     }
     if (job->refusals.len > 0)
-        return ORDER_STEP_FAIL(
+        return ORDER_TASK_FAIL(
             "%s%s%s", buf_text(&job->refusals),
             job->remedies.len > 0
                 ? ". Run each statement there by itself, without a reload:"
@@ -459,7 +460,7 @@ static int keep(struct job *job)
     }
     const int rc = durable_write(paths_state_dir(), job->kept_name,
                                  job->kept.data, job->kept.len, 0);
-    return rc != 0 && ORDER_STEP_FAIL("cannot write to %s: %s",
+    return rc != 0 && ORDER_TASK_FAIL("cannot write to %s: %s",
                                       paths_state_dir(), strerror(rc));
 }
 
@@ -535,7 +536,7 @@ static int change(struct job *job, bool undoes)
                *text = undoes ? kept : buf_text(&job->edited);
 
     if (kept == NULL) {
-        order_step_say("%s was changed by somebody else, and stays as it is",
+        order_task_say("%s was changed by somebody else, and stays as it is",
                        job->file.path);
         return undoes ? printf("left\n") < 0 : 1;
     }
@@ -572,12 +573,12 @@ static int check_places(struct job *job, const char *text, const char *other)
         const char *line = lines.words[i],
                    *name = take(job, line + strspn(line, " \t"))->name;
 
-        if (config_step_matches("@(*dir?(name)|*@(data|undo)_directory|*[bd]"
+        if (config_task_matches("@(*dir?(name)|*@(data|undo)_directory|*[bd]"
                                 "filename|*_file_path|hba_file|@(log_bin|relay_"
                                 "log)?(_index)|log_basename|appendonly)",
                                 name) &&
             !has_line(other, line))
-            rc = ORDER_STEP_FAIL("%s differs from the primary's, and the "
+            rc = ORDER_TASK_FAIL("%s differs from the primary's, and the "
                                  "node's data depend on it: use set instead",
                                  name);
     }
@@ -604,32 +605,32 @@ static int copy(struct job *job)
            config_file_write(&job->file, "", *job->words) != 0;
 }
 
-static int run(struct job *job, const char *step)
+static int run(struct job *job, const char *task)
 {
-    if (strcmp(step, "end") == 0)
+    if (strcmp(task, "end") == 0)
         return durable_remove(paths_state_dir(), job->kept_name) != 0;
     if (job->driver->locate(job->context, job->rules, &job->file) != 0 ||
         config_file_read(&job->file) != 0)
         return 1;
-    if (strcmp(step, "read") == 0)
+    if (strcmp(task, "read") == 0)
         return fputs(buf_text(&job->file.text), stdout) < 0;
-    if (strcmp(step, "copy") == 0 && *job->words != NULL)
+    if (strcmp(task, "copy") == 0 && *job->words != NULL)
         return copy(job);
-    if (strcmp(step, "apply") == 0 || strcmp(step, "undo") == 0)
-        return change(job, strcmp(step, "undo") == 0);
+    if (strcmp(task, "apply") == 0 || strcmp(task, "undo") == 0)
+        return change(job, strcmp(task, "undo") == 0);
     if (job->driver->connect(job->context) != 0)
         return 1;
-    if (strcmp(step, "login") == 0)
+    if (strcmp(task, "login") == 0)
         return job->driver->log_in(job->context, job->words), 0;
-    return strcmp(step, "show") == 0    ? show(job)
-           : strcmp(step, "check") == 0 ? check(job)
-           : strcmp(step, "keep") == 0  ? keep(job)
-           : strcmp(step, "confirm") == 0
+    return strcmp(task, "show") == 0    ? show(job)
+           : strcmp(task, "check") == 0 ? check(job)
+           : strcmp(task, "keep") == 0  ? keep(job)
+           : strcmp(task, "confirm") == 0
                ? confirm(job)
-               : ORDER_STEP_FAIL("upgrade its hotwarm first");
+               : ORDER_TASK_FAIL("upgrade its hotwarm first");
 }
 
-int config_step_run(const struct order_call *call,
+int config_task_run(const struct order_call *call,
                     const struct config_driver *driver)
 {
     struct job job = {.driver = driver,
@@ -642,15 +643,15 @@ int config_step_run(const struct order_call *call,
     snprintf(job.kept_name, sizeof job.kept_name, "%s.config",
              ocf_instance(call->ocf));
     /*
-     * A check may run beside another command, so steps take a lock. Without a
+     * A check may run beside another command, so tasks take a lock. Without a
      * run directory there is no lock, but also no server to check.
      */
     if (smallfile_exists(run_dir_of(call->ocf), ".") &&
         !run_dir_lock(call->ocf, "config.lock", ocf_deadline_ms(call->ocf)))
-        return ORDER_STEP_FAIL("another hotwarm config does not end");
+        return ORDER_TASK_FAIL("another hotwarm config does not end");
     const int rc = run(&job, strchr(call->name, '-') + 1);
     if (rc != 0 && *call->database->trouble != '\0')
-        order_step_say("%s", call->database->trouble);
+        order_task_say("%s", call->database->trouble);
     take(&job, "");
     buf_free(&job.file.text);
     buf_free(&job.edited);

@@ -1,4 +1,4 @@
-/* failover_steps: what the files that implement failover.h share. Nobody else includes it.
+/* failover_parts: what the files that implement failover.h share. Nobody else includes it.
  *
  * WHAT
  *   Each file calls only those above it:
@@ -12,8 +12,8 @@
  *      failover_monitor.c   the monitors
  *      failover_fast.c      going ahead of Pacemaker, and being confirmed
  */
-#ifndef HOTWARM_AGENTS_DATABASE_FLOW_FAILOVER_STEPS_H
-#define HOTWARM_AGENTS_DATABASE_FLOW_FAILOVER_STEPS_H
+#ifndef HOTWARM_AGENTS_DATABASE_FLOW_FAILOVER_PARTS_H
+#define HOTWARM_AGENTS_DATABASE_FLOW_FAILOVER_PARTS_H
 
 #include "agents/database/flow/failover.h"
 #include "agents/database/rules/state.h"

@@ -1,7 +1,7 @@
-/* drill_step: the nodes' part of hotwarm drill (order_step.h).
+/* drill_task: the nodes' part of hotwarm drill (order_task.h).
  *
  * WHAT
- *   Every step takes HOST USER PASSWORD DATABASE SECONDS. Without a USER, the driver has its own login.
+ *   Every task takes HOST USER PASSWORD DATABASE SECONDS. Without a USER, the driver has its own login.
  *
  *      drill-ping     any        does nothing; an older hotwarm fails
  *      drill-check    primary    whether the scratch data can be created; changes nothing
@@ -19,10 +19,10 @@
  *   The client has at most four connections. It abandons no commit on a server that is alive, where
  *   such sessions would pile up.
  */
-#ifndef HOTWARM_AGENTS_DATABASE_ORDER_DRILL_STEP_H
-#define HOTWARM_AGENTS_DATABASE_ORDER_DRILL_STEP_H
+#ifndef HOTWARM_AGENTS_DATABASE_ORDER_DRILL_TASK_H
+#define HOTWARM_AGENTS_DATABASE_ORDER_DRILL_TASK_H
 
-#include "agents/database/order/order_step.h"
+#include "agents/database/order/order_task.h"
 #include "lib/buf.h"
 
 #define DRILL_NAME "hotwarm_drill"
@@ -53,9 +53,9 @@ struct drill_driver {
     bool (*query)(struct drill_link *link, unsigned number);
 };
 
-extern const struct order_step drill_steps[];
+extern const struct order_task drill_tasks[];
 
 /* Sets `why`, and returns false. */
-bool drill_step_fail(struct drill_link *link, const char *why);
+bool drill_task_fail(struct drill_link *link, const char *why);
 
 #endif
