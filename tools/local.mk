@@ -61,6 +61,10 @@ libadmin_a_SOURCES = \
 	tools/commands/verify_database.c tools/commands/verify_database.h \
 	tools/config/config.c \
 	tools/config/config_change.c tools/config/config_change.h \
+	tools/config/config_copy.c tools/config/config_copy.h \
+	tools/config/config_plan.c tools/config/config_plan.h \
+	tools/config/config_state.c tools/config/config_state.h \
+	tools/config/config_verify.c tools/config/config_verify.h \
 	tools/config/config_login.c tools/config/config_login.h \
 	tools/doctor/doctor.c tools/doctor/doctor.h \
 	tools/doctor/doctor_boot.c \

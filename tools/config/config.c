@@ -8,6 +8,7 @@
 #include "agents/database/order/config_secret.h"
 #include "lib/textfile.h"
 #include "tools/config/config_change.h"
+#include "tools/config/config_copy.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/unfinished.h"
 #include "tools/output/report.h"
@@ -79,7 +80,7 @@ static int show(struct config_change *change)
 {
     const struct order *order = change->order;
     const int code =
-        config_change_task(change, buf_text(&change->nodes), "config-show");
+        config_state_task(change, buf_text(&change->nodes), "config-show");
 
     for (size_t i = 0; i < order->count; i++) {
         for (char *rest = order->answers[i].output; rest != NULL;)
@@ -214,9 +215,8 @@ static int copy(struct config_change *change)
     const json_t *node =
         cluster_find_node(change->order->cluster, change->words[1]);
 
-    return node != NULL
-               ? config_change_copy(change, tree_get_text(node, "name"))
-               : COMMAND_NO_SUCH;
+    return node != NULL ? config_copy_run(change, tree_get_text(node, "name"))
+                        : COMMAND_NO_SUCH;
 }
 
 static int resume(struct config_change *change)
@@ -228,11 +228,11 @@ static int resume(struct config_change *change)
                               "no hotwarm config of %s is unfinished",
                               change->order->name);
     if (strcmp(change->order->call->words[1], "undo") != 0)
-        return *node != '\0' ? config_change_copy(change, node)
+        return *node != '\0' ? config_copy_run(change, node)
                              : config_change_run(change);
     if (change->only_checks)
         return COMMAND_GOOD;
-    return *node != '\0' ? config_change_undo_copy(change)
+    return *node != '\0' ? config_copy_undo(change)
                          : config_change_undo(change);
 }
 
@@ -325,7 +325,7 @@ static void take_over(struct order *order)
 {
     order->resumes =
         unfinished_parse(order->resource, order->stored, order->notes) &&
-        (order->resumes || *order_noted(order, "config-id") != '\0');
+        (order->resumes || *order_noted(order, CONFIG_ID) != '\0');
     tree_string(order->notes, "kind", order->kind);
     tree_text(order->notes, "command", "hotwarm config %s undo", order->name);
 }
@@ -346,7 +346,7 @@ static int run_form(const struct form *form, struct config_change *change)
     tree_string(change->result, "name", change->order->name);
     tree_string(change->result, "verdict", shows ? "shown" : "refused");
     tree_list(change->result, "notes");
-    int code = config_change_find_nodes(change);
+    int code = config_state_find_nodes(change);
     if (code == COMMAND_GOOD)
         code = form->run(change);
     if (code == COMMAND_GOOD && change->only_checks && !shows)

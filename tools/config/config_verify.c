@@ -1,0 +1,211 @@
+#include "tools/config/config_verify.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lib/ocf.h"
+#include "tools/facts/group.h"
+#include "tools/facts/lines.h"
+#include "tools/facts/reports.h"
+#include "tools/output/report.h"
+#include "tools/output/text.h"
+#include "tools/rules.h"
+
+#define UNLIKE "config-unlike" /* count_unlike before the change */
+
+/* A server has this long to work again, after the monitors that follow a change. */
+enum { SETTLE_MS = 20000 };
+
+/* ---- before the change ---- */
+
+static bool works(const struct group *group, const char *node)
+{
+    return lines_has_word(
+        "primary streaming",
+        tree_get_text(tree_find(group->tree, "members", "node", node),
+                      "health"));
+}
+
+/* The settings and rules of the primary that standbys lack. */
+static uint64_t count_unlike(const struct group *group)
+{
+    uint64_t count = 0;
+
+    TREE_EACH (member, group->tree, "members") {
+        TREE_EACH (defect, member, "defects")
+            count += strstr(tree_get_text(defect, "text"),
+                            "unlike the primary") != NULL;
+    }
+    return count;
+}
+
+void config_verify_prepare(struct config_change *change)
+{
+    struct order *order = change->order;
+    struct group group;
+
+    group_read_now(&group, order->call, order->name, true);
+    CONFIG_EACH_NODE(change)
+    config_state_prepare_note(order, CONFIG_OF("worked", node),
+                              works(&group, node) ? "1" : "");
+    config_state_prepare_note(order, UNLIKE,
+                              RULES_NUMBER(count_unlike(&group)));
+    group_free(&group);
+    config_login_prepare(order, buf_text(&change->nodes),
+                         config_state_settings(change));
+}
+
+/* ---- what remains to be done ---- */
+
+/* Each node edits its own file. */
+static void note_other_rules(struct config_change *change)
+{
+    struct order *order = change->order;
+
+    order->quiet = true;
+    const int code =
+        ORDER_TASK(order, buf_text(&change->nodes), "config-read", "", "load");
+
+    order->quiet = false;
+    if (code != COMMAND_GOOD)
+        return;
+    const struct order_answer *last = &order->answers[order->count - 1];
+    for (const struct order_answer *other = order->answers; other < last;
+         other++) {
+        if (strcmp(other->output, last->output) != 0)
+            cluster_note(change->result,
+                         "pg_hba.conf still differs between %s and %s. To give "
+                         "all nodes one file, type: hotwarm config %s hba load "
+                         "FILE",
+                         other->node, last->node, order->name);
+    }
+}
+
+static int fold(char letter)
+{
+    return letter == '-' ? '_' : tolower((unsigned char)letter);
+}
+
+static bool is_same_name(const char *one, const char *other)
+{
+    while (*one != '\0' && fold(*one) == fold(*other))
+        one++, other++;
+    return *one == *other;
+}
+
+/* Whether the change resets that setting; with NULL, any. */
+static bool resets(const struct config_change *change, const char *name)
+{
+    for (const char *const *word = change->words + 1; *word != NULL; word++) {
+        if (name != NULL ? is_same_name(*word, name)
+                         : strchr(*word, '=') == NULL)
+            return true;
+    }
+    return false;
+}
+
+/* After a reset, each node's included files count again. */
+static void note_other_values(struct config_change *change,
+                              const struct group *group)
+{
+    json_t *found = json_object();
+
+    reports_add_differences(group, found);
+    TREE_EACH (setting, found, "differences") {
+        const char *name = tree_get_text(setting, "name");
+
+        if (resets(change, name))
+            cluster_note(change->result,
+                         "%s still differs between the nodes. See: hotwarm "
+                         "config %s show %s",
+                         name, change->order->name, name);
+    }
+    json_decref(found);
+}
+
+/* A restart may be pending on a delayed standby, or after an earlier --no-restart. */
+static void note_remains(struct config_change *change,
+                         const struct group *group)
+{
+    TREE_EACH (member, group->tree, "members") {
+        if (tree_get_flag(member, "pending_restart"))
+            cluster_note(change->result,
+                         "On %s, hotwarm restart is still needed for: %s",
+                         tree_get_text(member, "node"),
+                         tree_get_text(member, "pending_settings"));
+    }
+    if (strcmp(change->words[0], "settings") != 0)
+        note_other_rules(change);
+    else
+        note_other_values(change, group);
+}
+
+/* ---- after the change ---- */
+
+/* A member that has worked before the change, and does not now; or NULL. */
+static const json_t *find_broken(struct config_change *change,
+                                 const struct group *group)
+{
+    CONFIG_EACH_NODE(change)
+    {
+        if (CONFIG_IS(change, CONFIG_OF("worked", node)) && !works(group, node))
+            return tree_find(group->tree, "members", "node", node);
+    }
+    return NULL;
+}
+
+/* The change is not blamed for a node that has gone offline. */
+static int await_work(struct config_change *change)
+{
+    const uint64_t until_ms = ocf_now_ms() + SETTLE_MS;
+    int code = -1;
+
+    while (code < 0) {
+        struct group group;
+
+        group_read_now(&group, change->order->call, change->order->name, true);
+        const json_t *broken = find_broken(change, &group);
+        const char *node = tree_get_text(broken, "node");
+
+        if (broken == NULL) {
+            code = COMMAND_GOOD;
+        } else if (ocf_now_ms() >= until_ms) {
+            change->rejected = cluster_node_is_up(group.cluster, node);
+            code = report_failure(COMMAND_FAILED,
+                                  "%s does not work after the change: %s", node,
+                                  tree_get_text(broken, "reason"));
+        } else {
+            sleep(1);
+        }
+        group_free(&group);
+    }
+    return code;
+}
+
+/* Each node's monitor looks at its server again. The status then has the new settings too. */
+int config_verify(struct config_change *change)
+{
+    const struct order *order = change->order;
+    struct group group;
+
+    text_plain("Checking that the primary serves and the standbys stream.");
+    fflush(stdout);
+    group_read_now(&group, order->call, order->name, false);
+    reports_refresh(&group, order->call->run_dir, true);
+    /* A standby may have compared itself with what the primary had before. */
+    for (int i = 0; i < 2 && count_unlike(&group) >
+                                 strtoull(order_noted(order, UNLIKE), NULL, 10);
+         i++)
+        reports_refresh(&group, order->call->run_dir, true);
+    int code = await_work(change);
+
+    if (code == COMMAND_GOOD)
+        code = config_state_log_in(change, buf_text(&change->nodes),
+                                   change->result);
+    if (code == COMMAND_GOOD)
+        note_remains(change, &group);
+    group_free(&group);
+    return code;
+}
