@@ -10,7 +10,9 @@ driver_sources += \
 	agents/database/mysql/agent.c \
 	agents/database/mysql/commands/drill.c \
 	agents/database/mysql/commands/handback.c agents/database/mysql/commands/handback.h \
+	agents/database/mysql/commands/effects.c agents/database/mysql/commands/effects.h \
 	agents/database/mysql/commands/reconfigure.c agents/database/mysql/commands/reconfigure.h \
+	agents/database/mysql/commands/variable.c agents/database/mysql/commands/variable.h \
 	agents/database/mysql/copy/adoption.c agents/database/mysql/copy/adoption.h \
 	agents/database/mysql/copy/backup.c agents/database/mysql/copy/backup.h \
 	agents/database/mysql/copy/blank.c agents/database/mysql/copy/blank.h \

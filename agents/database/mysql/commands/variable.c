@@ -1,0 +1,116 @@
+#include "agents/database/mysql/commands/variable.h"
+
+#include <string.h>
+
+#include "agents/database/mysql/server/config.h"
+#include "agents/database/mysql/server/option_files.h"
+#include "agents/database/mysql/server/paths.h"
+#include "agents/database/mysql/session.h"
+#include "agents/database/report/settings.h"
+
+enum { OF_PLUGIN = 1, CONFLICT = 1210, ADJUSTED = 1292 };
+
+void mysql_variable_name_of(const char *line, char name[CONFIG_NAME_BYTES])
+{
+    char word[CONFIG_NAME_BYTES];
+
+    config_task_name_of(line, word);
+    mysql_option_files_name(word, name);
+}
+
+uint64_t mysql_variable_unit_of(const char *value)
+{
+    static const char units[] = "kmgtp";
+    const char *unit = value + strspn(value, "0123456789");
+
+    if (!config_task_matches("+([0-9])?([kmgtp])", value))
+        return 0;
+    return *unit == '\0'
+               ? 1
+               : UINT64_C(1024) << 10 * (strchr(units, *unit | 0x20) - units);
+}
+
+/* SET GLOBAL changes only the flags that it names, and a character set brings its default collation. A
+ * start begins with the defaults, and reads each line. */
+static bool repeat_lines(const struct mysql_session *session, const char *name)
+{
+    const struct argv *options =
+        &mysql_config_read(session->ocf, MYSQL_CONFIG_ASK_MS)->options;
+    char found[MYSQL_CONFIG_NAME_BYTES];
+    bool done = true;
+
+    for (size_t i = 0; done && i < options->count; i++) {
+        const char *value = mysql_config_split(options->words[i], found);
+
+        if (value != NULL && strcmp(found, name) == 0)
+            done = mysql_conn_exec(session->conn, "SET GLOBAL %s = %s", name,
+                                   mysql_conn_quote(session->conn, value));
+    }
+    return done;
+}
+
+static bool follow_start(const struct mysql_session *session, const char *name)
+{
+    char charset[MYSQL_PATH_BYTES];
+
+    if (strcmp(name, "optimizer_switch") == 0)
+        return mysql_conn_exec(session->conn,
+                               "SET GLOBAL optimizer_switch = 'default'") &&
+               repeat_lines(session, name);
+    if (!config_task_matches("@(character_set|collation)_server", name))
+        return true;
+    return (!mysql_paths_option(session->ocf, "character_set_server",
+                                charset) ||
+            mysql_conn_exec(session->conn,
+                            "SET GLOBAL character_set_server = %s",
+                            mysql_conn_quote(session->conn, charset))) &&
+           repeat_lines(session, "collation_server");
+}
+
+/* With `later`, a word that conflicts with another setting is added to that, and does not fail. */
+static int set_one(const struct mysql_session *session, const char *word,
+                   struct argv *later)
+{
+    struct mysql_conn *conn = session->conn;
+    const char *value = config_task_value_of(word);
+    char name[CONFIG_NAME_BYTES], included[MYSQL_PATH_BYTES];
+
+    mysql_variable_name_of(word, name);
+    if (value == NULL && mysql_paths_option(session->ocf, name, included))
+        value = included;
+    bool done = mysql_conn_exec(conn, "SET GLOBAL %s = %s", name,
+                                value != NULL ? mysql_conn_quote(conn, value)
+                                              : "DEFAULT");
+    if (!done && value != NULL && mysql_variable_unit_of(value) > 1)
+        done = mysql_conn_exec(conn, "SET GLOBAL %s = %.*s * %ju", name,
+                               (int)strlen(value) - 1, value,
+                               (uintmax_t)mysql_variable_unit_of(value));
+    else if (!done && value != NULL &&
+             config_task_matches("@(?(-)+([0-9.])|true|false)", value))
+        done = mysql_conn_exec(conn, "SET GLOBAL %s = %s", name, value);
+    if (!done || !mysql_conn_exec(conn, "SHOW WARNINGS"))
+        return config_task_fail("", mysql_conn_error(conn));
+    const uint64_t code = mysql_conn_number(conn, "Code");
+
+    if (code == CONFLICT && later != NULL)
+        argv_add(later, "%s", word);
+    else if (code == CONFLICT || code == ADJUSTED || code == OF_PLUGIN)
+        return config_task_fail("", mysql_conn_text(conn, "Message"));
+    if (!follow_start(session, name))
+        return config_task_fail("", mysql_conn_error(conn));
+    settings_note_applied(session->ocf, name);
+    return 0;
+}
+
+int mysql_variable_set(void *session, const struct argv *words)
+{
+    struct argv later = {0};
+    int rc = 0;
+
+    for (size_t i = 0; rc == 0 && i < words->count; i++)
+        rc = set_one(session, words->words[i], &later);
+    for (size_t i = 0; rc == 0 && i < later.count; i++)
+        rc = set_one(session, later.words[i], NULL);
+    argv_free(&later);
+    return rc;
+}

@@ -1,0 +1,17 @@
+/* variable: gives a running server the values that a start would read from its option files. */
+#ifndef HOTWARM_AGENTS_DATABASE_MYSQL_COMMANDS_VARIABLE_H
+#define HOTWARM_AGENTS_DATABASE_MYSQL_COMMANDS_VARIABLE_H
+
+#include "agents/database/order/config_task.h"
+
+/* The variable that a line of an option file sets. */
+void mysql_variable_name_of(const char *line, char name[CONFIG_NAME_BYTES]);
+
+/* The factor of a size such as 64M; 0 for any other text. */
+uint64_t mysql_variable_unit_of(const char *value);
+
+/* The `set` of config_task.h. The files must have the change already. It fails if the server keeps or
+ * chooses another value. */
+int mysql_variable_set(void *session, const struct argv *words);
+
+#endif
