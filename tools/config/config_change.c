@@ -14,6 +14,20 @@
 #define UNDOES "config-undoes"
 #define WORD(i) RULES_FORMAT("config-word-%zu", i)
 
+/* Whether a line of the task's output begins with that word. */
+static bool says(const struct order_answer *answer, const char *word)
+{
+    for (const char *line = answer->output; *line != '\0';) {
+        const size_t len = strcspn(line, "\t\n");
+
+        if (len == strlen(word) && strncmp(line, word, len) == 0)
+            return true;
+        line += strcspn(line, "\n");
+        line += *line == '\n';
+    }
+    return false;
+}
+
 /* Follows the check. All notes are stored at once. */
 static int begin(struct config_change *change)
 {
@@ -25,10 +39,8 @@ static int begin(struct config_change *change)
 
         config_state_prepare_note(
             order, CONFIG_OF("pending", node),
-            !change->no_restart &&
-                    strstr(order->answers[i].output, "\nrestart\t") != NULL
-                ? "1"
-                : "");
+            !change->no_restart && says(&order->answers[i], "restart") ? "1"
+                                                                       : "");
         config_state_prepare_note(order, CONFIG_OF("applied", node), "");
         config_state_prepare_note(order, CONFIG_OF("restarted", node), "");
     }
@@ -123,12 +135,11 @@ static int undo_on(struct config_change *change, const char *node)
 
     text_plain("Putting the old file back on %s.", node);
     int code = config_state_task(change, node, "config-undo");
-    if (strstr(order->answers[0].output, "left") != NULL)
+    if (says(order->answers, "left"))
         change->left = report_failure(
             true, "%s: %s; take the change back with set, reset or hba", node,
             order->answers[0].text);
-    if (code == COMMAND_GOOD &&
-        strstr(order->answers[0].output, "restart") != NULL)
+    if (code == COMMAND_GOOD && says(order->answers, "restart"))
         code = order_note(order, CONFIG_OF("restarted", node), "1");
     return code == COMMAND_GOOD
                ? order_note(order, CONFIG_OF("applied", node), "")

@@ -13,7 +13,7 @@
 #include "tools/output/text.h"
 #include "tools/rules.h"
 
-#define UNLIKE "config-unlike" /* count_unlike before the change */
+#define DEFECTS "config-defects" /* count_defects before the change */
 
 /* A server has this long to work again, after the monitors that follow a change. */
 enum { SETTLE_MS = 20000 };
@@ -28,16 +28,12 @@ static bool works(const struct group *group, const char *node)
                       "health"));
 }
 
-/* The settings and rules of the primary that standbys lack. */
-static uint64_t count_unlike(const struct group *group)
+static uint64_t count_defects(const struct group *group)
 {
     uint64_t count = 0;
 
-    TREE_EACH (member, group->tree, "members") {
-        TREE_EACH (defect, member, "defects")
-            count += strstr(tree_get_text(defect, "text"),
-                            "unlike the primary") != NULL;
-    }
+    TREE_EACH (member, group->tree, "members")
+        count += tree_size(member, "defects");
     return count;
 }
 
@@ -50,8 +46,8 @@ void config_verify_prepare(struct config_change *change)
     CONFIG_EACH_NODE(change)
     config_state_prepare_note(order, CONFIG_OF("worked", node),
                               works(&group, node) ? "1" : "");
-    config_state_prepare_note(order, UNLIKE,
-                              RULES_NUMBER(count_unlike(&group)));
+    config_state_prepare_note(order, DEFECTS,
+                              RULES_NUMBER(count_defects(&group)));
     group_free(&group);
     config_login_prepare(order, buf_text(&change->nodes),
                          config_state_settings(change));
@@ -194,9 +190,10 @@ int config_verify(struct config_change *change)
     fflush(stdout);
     group_read_now(&group, order->call, order->name, false);
     reports_refresh(&group, order->call->run_dir, true);
-    /* A standby may have compared itself with what the primary had before. */
-    for (int i = 0; i < 2 && count_unlike(&group) >
-                                 strtoull(order_noted(order, UNLIKE), NULL, 10);
+    /* A new defect may only mean that a standby has compared itself with what the primary had before. */
+    for (int i = 0;
+         i < 2 && count_defects(&group) >
+                      strtoull(order_noted(order, DEFECTS), NULL, 10);
          i++)
         reports_refresh(&group, order->call->run_dir, true);
     int code = await_work(change);
