@@ -200,9 +200,6 @@ static void add_settings(struct pgsql_session *session,
     if (!pgsql_conn_query(
             conn, "SELECT count(error) AS errors FROM pg_file_settings"))
         return;
-    /* The server's own time-out is one of the settings. */
-    if (!pgsql_conn_query(conn, "RESET statement_timeout"))
-        return;
     for (bool more = pgsql_conn_query(conn, "%s", all_settings); more;
          more = pgsql_conn_next(conn))
         add_setting(session, held, settings);
