@@ -12,10 +12,17 @@ static const struct {
     const char *name, *failure;
     bool
         of_primary; /* a standby passes it without a try, and may become the primary */
-} checks[] = {{"client", "a new client is refused", false},
-              {"standby", "a standby cannot connect", false},
-              {"write", "a new client cannot write", true},
-              {"archive", "WAL is not archived", true}};
+    bool only_noted; /* it is no fault, and no node reports it as "ok" */
+} checks[] = {
+    {.name = "client", .failure = "a new client is refused"},
+    {.name = "standby", .failure = "a standby cannot connect"},
+    {.name = "write",
+     .failure = "a new client cannot write",
+     .of_primary = true},
+    {.name = "archive", .failure = "WAL is not archived", .of_primary = true},
+    {.name = "slow_archive",
+     .failure = "WAL is not archived yet",
+     .only_noted = true}};
 
 enum { CHECKS = sizeof checks / sizeof checks[0] };
 
@@ -81,8 +88,9 @@ static int judge(const struct order *order, const struct order_answer *answer,
             return report_failure(COMMAND_FAILED, "%s: %s: %s", answer->node,
                                   checks[at].failure, why);
         if (result != NULL)
-            cluster_note(result, "On %s, %s, as before this command: %s",
-                         answer->node, checks[at].failure, why);
+            cluster_note(
+                result, "On %s, %s%s: %s", answer->node, checks[at].failure,
+                checks[at].only_noted ? "" : ", as before this command", why);
     }
     return COMMAND_GOOD;
 }

@@ -12,7 +12,8 @@
  *      config-apply     replaces the file, and changes what needs no restart
  *      config-confirm   after a restart: the server works with that file
  *      config-login     logs in over TCP. Prints "client", "standby" and "write", each with "ok" or why not.
- *                       If a WORD concerns PostgreSQL's archive, also "archive"
+ *                       If a WORD concerns PostgreSQL's archive, and that is on, also "archive"; or
+ *                       "slow_archive" if its command has neither succeeded nor failed
  *      config-undo      as config-apply, with what was saved; also without a server. Prints the line
  *                       left if somebody else has changed the file, or restart if the server needs one
  *      config-end       removes what was saved

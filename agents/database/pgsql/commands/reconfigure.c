@@ -254,32 +254,51 @@ static void await_rules(const struct pgsql_session *session)
         poll(NULL, 0, 200);
 }
 
-/* Only the archiver can try its command. The restore point gives it a file to store. A command that hangs
- * or is not found counts no failure. */
-static const char *try_archive(struct pgsql_conn *conn)
+/* A command that is not found counts no failure, but ends the archiver. */
+static bool is_archiver_busy(struct pgsql_conn *conn, uintmax_t failed)
+{
+    return PGSQL_CONN_HOLDS(
+        conn,
+        "(pg_stat_get_archiver()).failed_count = %ju AND EXISTS (SELECT FROM "
+        "pg_stat_get_activity(NULL) WHERE backend_type = 'archiver' AND "
+        "backend_start < clock_timestamp() - interval '%d ms')",
+        failed, ARCHIVE_MS / 2);
+}
+
+/* Only the archiver can try its command. The restore point gives it a file to store. */
+static void try_archive(struct pgsql_conn *conn)
 {
     const uint64_t until_ms = ocf_now_ms() + ARCHIVE_MS;
 
-    if (!PGSQL_CONN_HOLDS(conn, "NOT pg_is_in_recovery() AND " ARCHIVES))
-        return "";
-    if (!pgsql_conn_query(conn, "SELECT archived_count, failed_count, "
-                                "pg_create_restore_point('hotwarm config'), "
-                                "pg_switch_wal() FROM pg_stat_get_archiver()"))
-        return pgsql_conn_error(conn);
+    if (!pgsql_conn_query(conn,
+                          "SELECT archived_count, failed_count, "
+                          "pg_create_restore_point('hotwarm config'), "
+                          "pg_switch_wal() FROM pg_stat_get_archiver()")) {
+        config_task_report("archive", pgsql_conn_error(conn));
+        return;
+    }
     const uintmax_t stored = pgsql_conn_number(conn, "archived_count"),
                     failed = pgsql_conn_number(conn, "failed_count");
+    bool archived;
 
-    while (!PGSQL_CONN_HOLDS(
-        conn, "(pg_stat_get_archiver()).archived_count > %ju", stored)) {
-        if (PGSQL_CONN_HOLDS(conn,
-                             "(pg_stat_get_archiver()).failed_count > %ju + 2",
-                             failed))
-            return "the command fails; the server's log has its error";
-        if (ocf_now_ms() >= until_ms)
-            return "the command hangs or is not found; see the server's log";
+    while (
+        !(archived = PGSQL_CONN_HOLDS(
+              conn, "(pg_stat_get_archiver()).archived_count > %ju", stored)) &&
+        !PGSQL_CONN_HOLDS(
+            conn, "(pg_stat_get_archiver()).failed_count > %ju + 2", failed) &&
+        ocf_now_ms() < until_ms)
         poll(NULL, 0, 100);
-    }
-    return "";
+    if (archived)
+        config_task_report("archive", "");
+    else if (is_archiver_busy(conn, failed))
+        config_task_report(
+            "slow_archive",
+            "the command is still running. The primary keeps all WAL until it "
+            "succeeds, so check pg_stat_archiver later.");
+    else
+        config_task_report(
+            "archive", "the command fails, and the server's log has its error. "
+                       "Check that its program and its destination exist.");
 }
 
 /* The replication role is no superuser. Without the agent's options, it has a client's limits. */
@@ -314,8 +333,12 @@ static void log_in(void *context, const char *const *words)
     while (*words != NULL &&
            !config_task_matches("archive_@(mode|command|library)?(=*)", *words))
         words++;
-    if (*words != NULL)
-        config_task_report("archive", try_archive(session->conn));
+    if (*words == NULL || !PGSQL_CONN_HOLDS(session->conn, ARCHIVES))
+        return;
+    if (PGSQL_CONN_HOLDS(session->conn, "pg_is_in_recovery()"))
+        config_task_report("archive", "");
+    else
+        try_archive(session->conn);
 }
 
 static int run(const struct order_call *call)
