@@ -1,5 +1,6 @@
 #include "tools/config/config_change.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "tools/commands/move.h"
@@ -61,14 +62,27 @@ static int begin(struct config_change *change)
     return COMMAND_UNSAFE;
 }
 
+static void take_notes(struct config_change *change)
+{
+    char *copy = strdup(change->order->answers[0].output), *rest = copy;
+
+    for (char *line; (line = strsep(&rest, "\n")) != NULL;) {
+        if (strcmp(strsep(&line, "\t"), "note") == 0 && line != NULL)
+            cluster_note(change->result, "%s", line);
+    }
+    free(copy);
+}
+
 static int apply(struct config_change *change, const char *node)
 {
     int code = order_note(change->order, CONFIG_OF("applied", node), "1");
 
     if (code == COMMAND_GOOD)
         code = config_state_task(change, node, "config-apply");
-    return code == COMMAND_GOOD ? config_state_log_in(change, node, NULL)
-                                : code;
+    if (code != COMMAND_GOOD)
+        return code;
+    take_notes(change);
+    return config_state_log_in(change, node, NULL);
 }
 
 static int before_restart(void *context, const char *node, bool switches)

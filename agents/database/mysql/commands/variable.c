@@ -67,35 +67,80 @@ static bool follow_start(const struct mysql_session *session, const char *name)
            repeat_lines(session, "collation_server");
 }
 
-/* With `later`, a word that conflicts with another setting is added to that, and does not fail. */
+/* `value` is spelled as in a file, or NULL for the default. */
+static bool assign(struct mysql_conn *conn, const char *name, const char *value)
+{
+    if (value == NULL)
+        return mysql_conn_exec(conn, "SET GLOBAL %s = DEFAULT", name);
+    if (mysql_conn_exec(conn, "SET GLOBAL %s = %s", name,
+                        mysql_conn_quote(conn, value)))
+        return true;
+    const uint64_t unit = mysql_variable_unit_of(value);
+
+    if (unit > 1)
+        return mysql_conn_exec(conn, "SET GLOBAL %s = %.*s * %ju", name,
+                               (int)strlen(value) - 1, value, (uintmax_t)unit);
+    return config_task_matches("@(?(-)+([0-9.])|true|false)", value) &&
+           mysql_conn_exec(conn, "SET GLOBAL %s = %s", name, value);
+}
+
+/* The text lasts until the next statement. */
+static const char *show(struct mysql_conn *conn, const char *name)
+{
+    mysql_conn_exec(conn, "SELECT @@GLOBAL.%s AS value", name);
+    return mysql_conn_text(conn, "value");
+}
+
+/*
+ * Judges the warnings of an assignment. A plugin has one code both for a value
+ * that it has not taken and for a remark, so only the value tells them apart.
+ * With `later`, a word that conflicts with another setting is added to that,
+ * and does not fail.
+ */
+static int judge_warnings(struct mysql_conn *conn, const char *word,
+                          const char *before, struct argv *later)
+{
+    char name[CONFIG_NAME_BYTES];
+    struct buf message = {0};
+    int rc = 0;
+
+    if (!mysql_conn_exec(conn, "SHOW WARNINGS"))
+        return config_task_fail("", mysql_conn_error(conn));
+    const uint64_t code = mysql_conn_number(conn, "Code");
+
+    mysql_variable_name_of(word, name);
+    buf_printf(&message, "%s", mysql_conn_text(conn, "Message"));
+    if (code == CONFLICT && later != NULL)
+        argv_add(later, "%s", word);
+    else if (code == CONFLICT || code == ADJUSTED ||
+             (code == OF_PLUGIN && strcmp(show(conn, name), before) == 0))
+        rc = config_task_fail("", buf_text(&message));
+    else if (code == OF_PLUGIN)
+        printf("note\tThe server has taken %s, with a warning: %.*s\n", name,
+               (int)strcspn(buf_text(&message), "\n"), buf_text(&message));
+    buf_free(&message);
+    return rc;
+}
+
 static int set_one(const struct mysql_session *session, const char *word,
                    struct argv *later)
 {
     struct mysql_conn *conn = session->conn;
     const char *value = config_task_value_of(word);
     char name[CONFIG_NAME_BYTES], included[MYSQL_PATH_BYTES];
+    struct buf before = {0};
 
     mysql_variable_name_of(word, name);
     if (value == NULL && mysql_paths_option(session->ocf, name, included))
         value = included;
-    bool done = mysql_conn_exec(conn, "SET GLOBAL %s = %s", name,
-                                value != NULL ? mysql_conn_quote(conn, value)
-                                              : "DEFAULT");
-    if (!done && value != NULL && mysql_variable_unit_of(value) > 1)
-        done = mysql_conn_exec(conn, "SET GLOBAL %s = %.*s * %ju", name,
-                               (int)strlen(value) - 1, value,
-                               (uintmax_t)mysql_variable_unit_of(value));
-    else if (!done && value != NULL &&
-             config_task_matches("@(?(-)+([0-9.])|true|false)", value))
-        done = mysql_conn_exec(conn, "SET GLOBAL %s = %s", name, value);
-    if (!done || !mysql_conn_exec(conn, "SHOW WARNINGS"))
-        return config_task_fail("", mysql_conn_error(conn));
-    const uint64_t code = mysql_conn_number(conn, "Code");
+    buf_printf(&before, "%s", show(conn, name));
+    const int rc = assign(conn, name, value)
+                       ? judge_warnings(conn, word, buf_text(&before), later)
+                       : config_task_fail("", mysql_conn_error(conn));
 
-    if (code == CONFLICT && later != NULL)
-        argv_add(later, "%s", word);
-    else if (code == CONFLICT || code == ADJUSTED || code == OF_PLUGIN)
-        return config_task_fail("", mysql_conn_text(conn, "Message"));
+    buf_free(&before);
+    if (rc != 0)
+        return rc;
     if (!follow_start(session, name))
         return config_task_fail("", mysql_conn_error(conn));
     settings_note_applied(session->ocf, name);
