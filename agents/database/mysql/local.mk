@@ -10,6 +10,7 @@ driver_sources += \
 	agents/database/mysql/agent.c \
 	agents/database/mysql/commands/drill.c \
 	agents/database/mysql/commands/handback.c agents/database/mysql/commands/handback.h \
+	agents/database/mysql/server/synonyms.h \
 	agents/database/mysql/commands/effects.c agents/database/mysql/commands/effects.h \
 	agents/database/mysql/commands/reconfigure.c agents/database/mysql/commands/reconfigure.h \
 	agents/database/mysql/commands/variable.c agents/database/mysql/commands/variable.h \

@@ -27,8 +27,11 @@ enum {
 static const char started_file[] = "settings.started";
 
 /* The pid and a hash of the files. Then, for each setting in force: the hashes of its lines and
- * of its last saved value, and "!" if it is unsaved. */
+ * of its last saved value, and a mark. */
 static const char saved_file[] = "settings.saved";
+
+/* AWAITED: the setting's lines have changed, and the server's value has not yet. */
+enum { SAVED = '=', UNSAVED = '!', AWAITED = '?' };
 
 struct setting {
     struct setting *next;
@@ -299,29 +302,85 @@ static void compare_files(struct settings *settings, const struct ocf *ocf,
 
 /* --- changes of the running server --- */
 
-/* Appends the setting's line of saved_file. After the files were `edited`, a new value is taken for the
- * effect of that, because one line may change several settings. */
-static void judge_saved(struct settings *settings,
-                        const struct setting *running, const char *before,
-                        bool edited, struct buf *text)
+const char *settings_family_of(const char *const *families, const char *name)
+{
+    for (; families != NULL && *families != NULL; families++) {
+        if (fnmatch(*families, name, FNM_EXTMATCH) == 0)
+            return *families;
+    }
+    return name;
+}
+
+/* The hash of the files' lines that set this setting, under any name. */
+static uint64_t hash_lines(const struct settings *settings, const char *name)
+{
+    const char *family = settings_family_of(settings->families, name);
+    uint64_t hash = 0;
+
+    for (const struct setting *at = settings->configured; at != NULL;
+         at = at->next) {
+        if (family == name ? strcmp(at->name, name) == 0
+                           : fnmatch(family, at->name, FNM_EXTMATCH) == 0)
+            hash += at->hash;
+    }
+    return hash;
+}
+
+/* A line of saved_file. */
+struct saved {
+    uint64_t lines, value;
+    char mark;
+};
+
+/*
+ * After the files were `edited`, a new value is taken for the effect of that,
+ * because one line may change several settings. If the setting's own lines have
+ * changed first, its next value is taken for theirs, because the server may
+ * spell it differently.
+ */
+static struct saved judge_saved(struct settings *settings,
+                                const struct setting *running,
+                                struct saved last, bool edited)
 {
     const struct setting *configured =
         *find(&settings->configured, running->name);
-    const uint64_t lines = configured != NULL ? configured->hash : 0;
-    char lead[NAME_BYTES + 24], *rest = NULL;
+    struct saved now = {hash_lines(settings, running->name), running->hash,
+                        SAVED};
+    const bool same_lines = now.lines == last.lines;
 
-    const int len =
-        snprintf(lead, sizeof lead, "\n%s %" PRIx64 " ", running->name, lines);
+    if (configured != NULL && is_same(running->value, configured->value))
+        return now;
+    if (now.value == last.value) {
+        if (same_lines ? last.mark == AWAITED : last.mark != UNSAVED)
+            now.mark = AWAITED;
+    } else if (same_lines &&
+               (last.mark == UNSAVED || (last.mark == SAVED && !edited))) {
+        now = (struct saved){last.lines, last.value, UNSAVED};
+    }
+    return now;
+}
+
+/* Appends the setting's line to `text`. `before` is the last saved_file. */
+static void follow_saved(struct settings *settings,
+                         const struct setting *running, const char *before,
+                         bool edited, struct buf *text)
+{
+    struct saved saved = {hash_lines(settings, running->name), running->hash,
+                          SAVED};
+    char lead[NAME_BYTES + 2], *rest;
+
+    const int len = snprintf(lead, sizeof lead, "\n%s ", running->name);
     const char *found = strstr(before, lead);
-    const uint64_t saved =
-        found != NULL ? strtoull(found + len, &rest, 16) : running->hash;
-    const bool unsaved =
-        saved != running->hash && (!edited || *rest == '!') &&
-        (configured == NULL || !is_same(running->value, configured->value));
 
-    buf_printf(text, "%s%" PRIx64 "%s", lead, unsaved ? saved : running->hash,
-               unsaved ? "!" : "");
-    if (unsaved)
+    if (found != NULL) {
+        saved.lines = strtoull(found + len, &rest, 16);
+        saved.value = strtoull(rest, &rest, 16);
+        saved.mark = *rest;
+        saved = judge_saved(settings, running, saved, edited);
+    }
+    buf_printf(text, "%s%" PRIx64 " %" PRIx64 "%c", lead, saved.lines,
+               saved.value, saved.mark);
+    if (saved.mark == UNSAVED)
         buf_printf(&settings->remarks, "unsaved %s\n", running->name);
 }
 
@@ -347,7 +406,7 @@ static void find_unsaved(struct settings *settings, const struct ocf *ocf,
     for (const struct setting *at = settings->running; at != NULL;
          at = at->next) {
         if (fnmatch(buf_text(&exempt), at->name, FNM_EXTMATCH) != 0)
-            judge_saved(settings, at, before, edited, &text);
+            follow_saved(settings, at, before, edited, &text);
     }
     if (strcmp(before, buf_text(&text)) != 0)
         smallfile_write(&dir, saved_file, buf_text(&text));

@@ -13,7 +13,7 @@
  *   A server that cannot tell what a restart would change has its files read instead. A
  *   setting is then pending if the files have changed it since the server's first monitor,
  *   and the server does not run with the new value. It is unsaved if the server's value has changed
- *   since then, and the files have not.
+ *   since then, and the files have not. The first new value after an edit of its lines counts as theirs.
  *
  * INVARIANTS (tests/ocf/run-details)
  *   A value is shown only if it is a number or a flag, or the driver calls it plain; and never
@@ -37,11 +37,16 @@ struct settings {
     bool has_files; /* set by the driver: `configured` is complete */
     struct buf
         exempt; /* set by the driver: patterns of names that are never unsaved, each followed by | */
+    /* Set by the driver, or NULL: a pattern for each set of names that change together. Ends with NULL. */
+    const char *const *families;
     struct buf remarks;
 };
 
 /* Whether `name` matches one of the shell patterns, which end with NULL. */
 bool settings_match(const char *const *patterns, const char *name);
+
+/* The first of the extended patterns that matches `name`, or else `name`. */
+const char *settings_family_of(const char *const *families, const char *name);
 
 /* A value in force. `plain`: it cannot hold a secret. */
 void settings_add(struct settings *settings, const char *name,

@@ -11,6 +11,7 @@
 #include "agents/database/mysql/server/clients.h"
 #include "agents/database/mysql/server/config.h"
 #include "agents/database/mysql/server/paths.h"
+#include "agents/database/mysql/server/synonyms.h"
 #include "agents/database/mysql/session.h"
 #include "agents/database/runtime/budget.h"
 
@@ -137,6 +138,15 @@ static void add_files(const struct ocf *ocf, struct settings *settings)
     settings->has_files = true;
 }
 
+/* SET GLOBAL of one of these changes the others too. */
+static const char *const families[] = {
+    MYSQL_SYNONYMS,
+    "?(default_)time_zone",
+    "@(character_set|collation)_@(server|database)",
+    "@(log_slow_filter|log_queries_not_using_indexes)",
+    "@(max_join_size|sql_big_selects)",
+    NULL};
+
 /* The agent and the server change the first ones themselves. SET PERSIST saves a value outside the files. */
 static void add_exempt(struct mysql_conn *conn, struct settings *settings)
 {
@@ -177,6 +187,7 @@ static void add_settings(struct mysql_conn *conn, bool writable,
                          settings_match(plain_settings, name));
     }
     add_exempt(conn, details->settings);
+    details->settings->families = families;
 }
 
 /*

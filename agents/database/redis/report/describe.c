@@ -66,6 +66,15 @@ static const char *const plain_settings[] = {"*-policy",
 static const char *const aliases[] = {"*slave*", "*ziplist*", "lua-time-limit",
                                       NULL};
 
+/* A file may have either name of these. */
+static const char *const families[] = {"hash-max-*-entries",
+                                       "hash-max-*-value",
+                                       "zset-max-*-entries",
+                                       "zset-max-*-value",
+                                       "list-max-*-size",
+                                       "@(lua-time-limit|busy-reply-threshold)",
+                                       NULL};
+
 /* `rest` is the line after the directive's name. */
 static void add_configured(void *settings, const char *name, const char *rest)
 {
@@ -171,6 +180,7 @@ static void add_settings(const struct redis_session *redis,
     }
     add_accounts(redis, settings);
     buf_printf(&settings->exempt, PASSING);
+    settings->families = families;
     settings->has_files =
         redis_config_each(redis_paths_config(redis->ocf), redis->config.uid,
                           add_configured, settings, why) == 0;
