@@ -5,6 +5,7 @@
 #include "agents/database/mysql/server/config.h"
 #include "agents/database/mysql/server/option_files.h"
 #include "agents/database/mysql/server/paths.h"
+#include "agents/database/mysql/server/synonyms.h"
 #include "agents/database/mysql/session.h"
 #include "agents/database/report/settings.h"
 
@@ -122,19 +123,46 @@ static int judge_warnings(struct mysql_conn *conn, const char *word,
     return rc;
 }
 
+/*
+ * After a reset, a start reads the last line that remains for the variable,
+ * under either of its names. Returns that line's value, and sets `name` to its
+ * name. NULL: there is none.
+ */
+static const char *find_remaining(const struct ocf *ocf,
+                                  char name[CONFIG_NAME_BYTES])
+{
+    static const char *const synonyms[] = {MYSQL_SYNONYMS, NULL};
+    const struct argv *options =
+        &mysql_config_read(ocf, MYSQL_CONFIG_ASK_MS)->options;
+    const char *family = settings_family_of(synonyms, name);
+    char found[CONFIG_NAME_BYTES];
+
+    for (size_t i = options->count; i-- > 0;) {
+        const char *value = config_task_value_of(options->words[i]);
+
+        mysql_variable_name_of(options->words[i], found);
+        if (config_task_matches(family, found)) {
+            memcpy(name, found, sizeof found);
+            return value != NULL ? value : "ON";
+        }
+    }
+    return NULL;
+}
+
 static int set_one(const struct mysql_session *session, const char *word,
                    struct argv *later)
 {
     struct mysql_conn *conn = session->conn;
     const char *value = config_task_value_of(word);
-    char name[CONFIG_NAME_BYTES], included[MYSQL_PATH_BYTES];
+    char name[CONFIG_NAME_BYTES], spelled[CONFIG_NAME_BYTES];
     struct buf before = {0};
 
     mysql_variable_name_of(word, name);
-    if (value == NULL && mysql_paths_option(session->ocf, name, included))
-        value = included;
+    memcpy(spelled, name, sizeof name);
+    if (value == NULL)
+        value = find_remaining(session->ocf, spelled);
     buf_printf(&before, "%s", show(conn, name));
-    const int rc = assign(conn, name, value)
+    const int rc = assign(conn, spelled, value)
                        ? judge_warnings(conn, word, buf_text(&before), later)
                        : config_task_fail("", mysql_conn_error(conn));
 
