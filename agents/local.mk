@@ -107,7 +107,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/flow/failover.c agents/database/flow/failover.h \
 	agents/database/flow/failover_lease.c \
 	agents/database/flow/failover_copy.c agents/database/flow/failover_monitor.c \
-	agents/database/flow/failover_serve.c \
+	agents/database/flow/failover_serve.c agents/database/flow/failover_join.c \
 	agents/database/flow/failover_promote.c agents/database/flow/failover_parts.h \
 	agents/database/flow/failover_fast.c agents/database/flow/rows.def \
 	agents/database/flow/failover_site.c \

@@ -9,6 +9,7 @@
  *      failover_lease.c     when the record relies on the lease
  *      failover_promote.c   promotion
  *      failover_serve.c     a writable primary's members
+ *      failover_join.c      a node that does not follow the primary, until it joins the term
  *      failover_monitor.c   the monitors
  *      failover_fast.c      going ahead of Pacemaker, and being confirmed
  */
@@ -213,5 +214,29 @@ bool failover_note_first_write(struct record *record, const char *self,
 enum failover_result failover_keep_serving(struct failover *failover,
                                            struct record *record,
                                            const struct driver_status *status);
+
+/* --- failover_join.c --- */
+
+/* NULL: the record lacks this node. */
+const struct record_node *failover_own_entry(const struct situation *now);
+
+/* Whether a node has asked `self` for a copy. */
+bool failover_is_donor(const struct record *record, const char *self);
+
+/* Whether a server that does not replicate has lost writes in a crash. Empty or unverified data do not count: the
+ * node had them when it joined, so the record knows of that loss. */
+bool failover_has_dropped_writes(const struct driver_status *status);
+
+/* Makes the server follow the record's primary. `resumes`: as `follow_successor` of driver.h requires. */
+enum failover_result failover_start_following(struct failover *failover,
+                                              const struct record *record,
+                                              bool resumes);
+
+/* A condition and an action that the rows of a standby use too. */
+bool failover_has_not_reported(struct situation *now);
+enum failover_result failover_row_report(struct situation *now);
+
+/* Goes through the section "Not following" of rows.def. Needs `record` and `status`. */
+enum failover_result failover_join(struct situation *now);
 
 #endif
