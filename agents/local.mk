@@ -110,7 +110,8 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/flow/failover_serve.c agents/database/flow/failover_join.c \
 	agents/database/flow/failover_promote.c agents/database/flow/failover_parts.h \
 	agents/database/flow/failover_fast.c agents/database/flow/rows.def \
-	agents/database/flow/failover_site.c \
+	agents/database/flow/failover_site.c agents/database/flow/failover_site_parts.h \
+	agents/database/flow/failover_site_report.c agents/database/flow/failover_relay.c \
 	agents/database/fast/fast.c agents/database/fast/fast.h \
 	agents/database/fast/dismissal.c agents/database/fast/dismissal.h \
 	agents/database/fast/gate.c agents/database/fast/gate.h \

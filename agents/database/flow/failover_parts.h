@@ -3,15 +3,19 @@
  * WHAT
  *   Each file calls only those above it:
  *
- *      failover.c           going through rows.def; the record, the server, demotion and health
- *      failover_copy.c      whole copies
- *      failover_site.c      a second site
- *      failover_lease.c     when the record relies on the lease
- *      failover_promote.c   promotion
- *      failover_serve.c     a writable primary's members
- *      failover_join.c      a node that does not follow the primary, until it joins the term
- *      failover_monitor.c   the monitors
- *      failover_fast.c      going ahead of Pacemaker, and being confirmed
+ *      failover.c               going through rows.def; the record, the server, demotion and health
+ *      failover_copy.c          whole copies
+ *      failover_site_report.c   the reports that two sites exchange
+ *      failover_relay.c         how a standby site's relay follows the other site
+ *      failover_site.c          the promoted node's next step in each role of its site, such as a move
+ *      failover_lease.c         when the record relies on the lease
+ *      failover_promote.c       promotion
+ *      failover_serve.c         a writable primary's members
+ *      failover_join.c          a node that does not follow the primary, until it joins the term
+ *      failover_monitor.c       the monitors
+ *      failover_fast.c          going ahead of Pacemaker, and being confirmed
+ *
+ *   What only the three files about a second site share is in failover_site_parts.h.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_FLOW_FAILOVER_PARTS_H
 #define HOTWARM_AGENTS_DATABASE_FLOW_FAILOVER_PARTS_H
@@ -145,12 +149,14 @@ bool failover_copy_can_send(const struct record *record, const char *name);
 enum failover_result failover_copy_send(struct failover *failover,
                                         const struct record *record);
 
-/* --- failover_site.c --- */
+/* --- failover_relay.c --- */
 
 /* For decision_join: how this server, at `own`, compares with the relay. */
 enum position_relation failover_site_to_relay(const struct failover *failover,
                                               const struct record *record,
                                               const struct position *own);
+
+/* --- failover_site.c --- */
 
 /* Whether the record's primary, which is this node, may take writes without further steps. */
 bool failover_site_admits(const struct failover *failover,

@@ -39,7 +39,7 @@
  *   The two sites never use the same name for a term, or the same epoch for a promotion.
  *
  * NOT HERE
- *   The steps of a node: flow/failover_site.c.
+ *   The steps of a node: flow/failover_site.c and failover_relay.c.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_RULES_SITE_H
 #define HOTWARM_AGENTS_DATABASE_RULES_SITE_H
