@@ -30,6 +30,9 @@
  *   A node of `nofailover` or `nosync` is a member like any other: its position is needed,
  *   and it is a source. So the marks can change at any time.
  *
+ *   decision.c records what a node reports, and lets a standby join. decision_promote.c plans a
+ *   promotion, and decision_explain.c has the reasons.
+ *
  * INVARIANTS (tests/database/model)
  *   A server that is made writable has every acknowledged write, unless `despite_loss`.
  *   Of two promotions that start from the same record, only one succeeds.
@@ -87,6 +90,9 @@ struct decision_policy {
     bool absent[RECORD_NODES], current[RECORD_NODES];
     bool answers[RECORD_NODES]; /* its server answers, however far behind */
 };
+
+/* Removes the node's request for a copy, with its donor and its ticket. */
+void decision_stop_copying(struct record_node *node);
 
 /* Records the position and the flags of an isolated server. */
 void decision_report(struct record *record, const char *self,

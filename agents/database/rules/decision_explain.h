@@ -1,7 +1,7 @@
 /* decision_explain: the texts that say why a decision was made, and what to type.
  *
  * WHAT
- *   Each function writes a decision's `why`, and nothing else. They are for decision.c; the
+ *   Each function writes a decision's `why`, and nothing else. They are for decision.h; the
  *   two that other modules need are declared in decision.h.
  *
  *   `left` is the node to adopt: the one with which the least is lost.
