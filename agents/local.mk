@@ -137,6 +137,8 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/pulse/remedy.c agents/database/pulse/remedy.h \
 	agents/database/pulse/server_probe.c agents/database/pulse/server_probe.h \
 	agents/database/actions/lifecycle.c agents/database/actions/lifecycle.h \
+	agents/database/actions/lifecycle_monitor.c \
+	agents/database/actions/standby.c agents/database/actions/standby.h \
 	agents/database/node/role.c agents/database/node/role.h \
 	agents/database/runtime/process.c agents/database/runtime/process.h \
 	agents/database/runtime/trouble.c \

@@ -32,7 +32,7 @@
  *   Names are printable ASCII without blanks, quotes, slashes and backslashes.
  *
  * NOT HERE
- *   Which actions count: agents/main.c. When lag is written: agents/database/actions/lifecycle.c.
+ *   Which actions count: agents/main.c. When lag is written: agents/database/actions/lifecycle_monitor.c.
  */
 #ifndef HOTWARM_LIB_TALLY_H
 #define HOTWARM_LIB_TALLY_H

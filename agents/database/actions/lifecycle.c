@@ -6,23 +6,17 @@
 #include <strings.h>
 #include <syslog.h>
 
-#include "agents/common/first_monitor.h"
 #include "agents/common/paths.h"
-#include "agents/database/actions/checkup.h"
 #include "agents/database/actions/demotion.h"
-#include "agents/database/actions/probe.h"
 #include "agents/database/actions/reinit.h"
-#include "agents/database/fast/dismissal.h"
+#include "agents/database/actions/standby.h"
 #include "agents/database/fast/fast.h"
 #include "agents/database/flow/placement.h"
-#include "agents/database/handback/handback.h"
 #include "agents/database/node/contact.h"
 #include "agents/database/node/events.h"
 #include "agents/database/node/halt.h"
 #include "agents/database/node/leaving.h"
 #include "agents/database/node/moves.h"
-#include "agents/database/node/pooler.h"
-#include "agents/database/node/retention.h"
 #include "agents/database/node/role.h"
 #include "agents/database/node/turn.h"
 #include "agents/database/report/details.h"
@@ -40,15 +34,8 @@ enum {
     START_SERVED_MS = 10000,
     /* How long a promotion fetches, and a demotion waits for a busy server. */
     CHANGE_MS = 10000,
-    /* How long an action waits for replication that it has started. */
-    CONNECT_MS = 1000,
-    PAUSE_MS = 50,
-    CONNECT_PAUSES = 3 /* before it checks that the primary is up */
+    PAUSE_MS = 50
 };
-
-/* --- exit codes --- */
-
-#define EXPLAIN ": type hotwarm explain %s"
 
 /* An action that has to wait has not failed. */
 static int action_exit_code(const struct action *action,
@@ -72,145 +59,6 @@ static int action_exit_code(const struct action *action,
         break;
     }
     return OCF_ERR_GENERIC;
-}
-
-/* Only the promoted node reports this to Pacemaker. A standby logs it, and the primary
- * reports it from the standby's health: Pacemaker 2.1.5 may never promote a standby whose
- * monitor has once returned "degraded". */
-static int degraded(const struct action *action, const char *what,
-                    const char *why, bool promoted)
-{
-    /*
-     * If the reason is too long, Pacemaker cuts it, and a command that is cut
-     * off might name another node. So keep at most the first sentence.
-     */
-    if (promoted && strstr(why, " hotwarm ") != NULL &&
-        strlen(what) + strlen(why) > OCF_REASON_MAX) {
-        const char *end = strstr(why, ". "), *name = ocf_instance(action->ocf);
-
-        if (end != NULL &&
-            snprintf(NULL, 0, "%s%.*s" EXPLAIN, what, (int)(end - why), why,
-                     name) <= OCF_REASON_MAX)
-            ocf_reason(action->ocf, "%s%.*s" EXPLAIN, what, (int)(end - why),
-                       why, name);
-        else
-            ocf_reason(action->ocf, "%sa decision is needed" EXPLAIN, what,
-                       name);
-        return OCF_DEGRADED_PROMOTED;
-    }
-    if (promoted)
-        return OCF_FAIL(action->ocf, OCF_DEGRADED_PROMOTED, "%s%s", what, why);
-    ocf_log(action->ocf, LOG_NOTICE, "%s%s", what, why);
-    return OCF_SUCCESS;
-}
-
-/* A working server does not fail because the replica group is unavailable. */
-static int monitor_exit_code(const struct action *action,
-                             enum failover_result result, bool promoted)
-{
-    switch (result) {
-    case FAILOVER_DONE:
-        return promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
-    case FAILOVER_WAITS:
-        /*
-         * A relay that waits, as for a copy, has not failed. The site's report
-         * says what it waits for.
-         */
-        if (promoted && action->failover.out.relays)
-            return OCF_RUNNING_PROMOTED;
-        return degraded(action, "read-only: ", action->failover.out.why,
-                        promoted);
-    case FAILOVER_BUSY:
-        return degraded(action, "", action->failover.out.why, promoted);
-    case FAILOVER_UNKNOWN:
-        return degraded(action, "", action->store.why, promoted);
-    case FAILOVER_REPLACED:
-        return OCF_FAIL(action->ocf, OCF_FAILED_PROMOTED,
-                        "another node was promoted meanwhile");
-    case FAILOVER_FAILED:
-    case FAILOVER_AGAIN:
-        break;
-    }
-    return promoted ? OCF_FAILED_PROMOTED : OCF_ERR_GENERIC;
-}
-
-/* --- the two roles --- */
-
-static bool is_primary_down(struct action *action)
-{
-    const struct failover *failover = &action->failover;
-
-    return !failover->is_online(action, failover->out.primary) ||
-           failover->try_port(action, failover->out.primary) ==
-               FAILOVER_PORT_CLOSED;
-}
-
-/*
- * Replication that was started just now usually runs a moment later, so wait
- * for it. Otherwise the node would count as stalled until its next monitor. But
- * stop if the primary is down, because the next promotion waits for this
- * action.
- */
-static enum failover_result monitor_standby(struct action *action)
-{
-    struct failover *failover = &action->failover;
-    enum failover_result result = failover_monitor_standby(failover);
-    enum failover_reads reads = failover->out.reads;
-    uint64_t until = ocf_now_ms() + CONNECT_MS;
-    unsigned pauses = 0;
-
-    while (failover->out.followed && failover->out.state == HEALTH_STALLED &&
-           (result == FAILOVER_DONE || result == FAILOVER_WAITS) &&
-           ocf_now_ms() < until) {
-        if (pauses++ == CONNECT_PAUSES && is_primary_down(action))
-            break;
-        poll(NULL, 0, PAUSE_MS);
-        result = failover_monitor_standby(failover);
-    }
-    failover->out.reads = reads;
-    return role_publish(action, result, false);
-}
-
-/*
- * Whether a start should not try to follow the record's primary. Nothing can
- * interrupt that attempt, so the next promotion would wait for it. A primary
- * that starts too, as after an outage, comes up read-only.
- */
-static bool is_primary_away(struct action *action)
-{
-    struct record record;
-
-    return record_store_group.read(&action->store, &record) == 0 &&
-           record.term > 0 && record_is_primary(&record, record.primary) &&
-           (node_list_has(getenv("OCF_RESKEY_CRM_meta_notify_start_uname"),
-                          record.primary) ||
-            action->failover.try_port(action, record.primary) ==
-                FAILOVER_PORT_SILENT);
-}
-
-/* For a server that has just started. */
-static enum failover_result join(struct action *action)
-{
-    const enum failover_result result =
-        failover_isolate_and_report(&action->failover, false);
-
-    return result == FAILOVER_DONE && !is_primary_away(action)
-               ? monitor_standby(action)
-               : role_publish_health(action, result, false);
-}
-
-/* `result`: of this action's work on a standby. */
-static enum failover_result heed_reinit(struct action *action,
-                                        enum failover_result result)
-{
-    if (!reinit_is_due(action))
-        return result;
-    if (result == FAILOVER_BUSY || result == FAILOVER_FAILED)
-        return reinit_start_empty(action) == OCF_SUCCESS ? join(action)
-                                                         : FAILOVER_FAILED;
-    if (action->failover.out.state == HEALTH_COPYING)
-        reinit_dismiss(action);
-    return result;
 }
 
 /* --- start and stop --- */
@@ -339,7 +187,7 @@ int lifecycle_start(struct ocf *ocf)
          */
         if (action.failover.site != NULL)
             failover_read_record(&action.failover, &(struct record){.term = 0});
-        result = heed_reinit(&action, join(&action));
+        result = standby_heed_reinit(&action, standby_join(&action));
         /*
          * The start succeeds without the group. The next monitor or promotion
          * reports the problem.
@@ -404,153 +252,6 @@ int lifecycle_stop(struct ocf *ocf)
     details_note_end(ocf, &action.store, action.self);
     action_end(&action);
     return stop_server(ocf);
-}
-
-/* --- monitor --- */
-
-static void describe(struct action *action, const struct program_seen *program,
-                     struct tally_lags *lags)
-{
-    struct details details = {.ocf = action->ocf,
-                              .node = action->self,
-                              .promoted = program->promoted,
-                              .server = program->pid};
-
-    action->kind->lag(action->failover.driver_context, program->promoted, lags);
-    retention_tend(action, program->promoted, lags, &details.text);
-    details_publish(&details, &action->failover, lags);
-    buf_free(&details.text);
-    /* The metric, and so the alert, has only the lag that is not intended. */
-    for (struct tally_lag *lag = lags->list; lag < lags->list + lags->count;
-         lag++) {
-        const int64_t delay_ms =
-            1000LL *
-            node_list_delay_s(action->failover.policy.delayed, lag->node);
-
-        if (lag->ms > 0)
-            lag->ms = lag->ms > delay_ms ? lag->ms - delay_ms : 0;
-    }
-    handback_answer(action);
-}
-
-static int report_unserving(const struct action *action)
-{
-    const char *text = action->store.defects;
-    struct precondition_defect defect;
-
-    while (precondition_next_defect(&text, &defect)) {
-        if (defect.effect == PRECONDITION_UNSERVING)
-            return degraded(action, "", defect.text, true);
-    }
-    return OCF_RUNNING_PROMOTED;
-}
-
-static void begin_monitor(struct action *action, struct ocf *ocf)
-{
-    contact_begin(action, ocf);
-    action->database.purpose = DATABASE_TO_TEND;
-}
-
-/* Somebody may have ended the agent's session, so a primary fails only if a new one fails too. */
-static enum failover_result monitor_primary(struct action *action)
-{
-    const struct failover_out *out = &action->failover.out;
-    enum failover_result result = failover_monitor_primary(&action->failover);
-
-    if (result == FAILOVER_FAILED && !out->opened &&
-        (out->state == HEALTH_UNKNOWN || out->state == HEALTH_PRIMARY) &&
-        !budget_is_spent(&action->database, BUDGET_QUICK)) {
-        ocf_log(action->ocf, LOG_NOTICE, "asking again, in a new session");
-        action_end(action);
-        begin_monitor(action, action->ocf);
-        result = failover_monitor_primary(&action->failover);
-    }
-    if (result == FAILOVER_FAILED)
-        setback_note(action->ocf);
-    else if (result == FAILOVER_DONE)
-        setback_forget(action->ocf);
-    return role_publish(action, result, true);
-}
-
-static int check_server(struct ocf *ocf, struct tally_lags *lags)
-{
-    struct program_seen program;
-    struct action action;
-    enum failover_result result;
-    int code;
-
-    program_look(ocf, &program);
-    if (program.state == PROGRAM_STOPPED || program.state == PROGRAM_IDLE) {
-        if (ocf_is_probe(ocf) && !program.answered)
-            probe_report(ocf);
-        /*
-         * ocf_not_running waits for the supervisor's report of the exit. Skip
-         * that wait if a demotion may have stopped the server, because nobody
-         * reports that. Skip it on a standby too: its recovery begins with a
-         * notification, which waits for this monitor.
-         */
-        code = ocf_role(ocf) != OCF_ROLE_PROMOTED ||
-                       (!program.answered && first_monitor_is_awaited())
-                   ? OCF_NOT_RUNNING
-                   : ocf_not_running(ocf);
-        /* Processes that a crashed server leaves behind still belong to hotwarm-program. */
-        return !program.answered && halt_find_unmanaged(ocf) ? OCF_ERR_GENERIC
-                                                             : code;
-    }
-    if (program.state == PROGRAM_SILENT)
-        return OCF_FAIL(ocf, OCF_ERR_GENERIC, "%s", program.why);
-    if (ocf_is_probe(ocf))
-        return program.promoted ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
-    if (!program.promoted && fast_is_wanted(ocf))
-        turn_yield(true);
-    begin_monitor(&action, ocf);
-    halt_note_question(ocf);
-    result = program.promoted ? monitor_primary(&action)
-                              : heed_reinit(&action, monitor_standby(&action));
-    if (result != FAILOVER_FAILED)
-        halt_note_answer(ocf);
-    const bool primary =
-        program.promoted || action.failover.out.state == HEALTH_PRIMARY;
-
-    if (checkup_run(&action, program.pid, primary))
-        role_publish_defects(&action, primary);
-    code = monitor_exit_code(&action, result, program.promoted);
-    if (code == OCF_RUNNING_PROMOTED)
-        code = report_unserving(&action);
-    if (action.degraded && code == OCF_RUNNING_PROMOTED)
-        code = degraded(&action, "", action.failover.out.why, true);
-    if (action.mute[0] != '\0' &&
-        (code == OCF_SUCCESS || code == OCF_RUNNING_PROMOTED))
-        code = degraded(&action, "", action.mute, program.promoted);
-    if (code == OCF_RUNNING_PROMOTED && pooler_lacks_resume(ocf))
-        code =
-            degraded(&action, "",
-                     "pooler_pause_command needs pooler_resume_command", true);
-    if (code == OCF_RUNNING_PROMOTED && ocf_explain_dispensable(ocf))
-        code = OCF_DEGRADED_PROMOTED;
-    if (code != OCF_ERR_GENERIC && code != OCF_FAILED_PROMOTED &&
-        result != FAILOVER_BUSY)
-        describe(&action, &program, lags);
-    if (code == OCF_DEGRADED_PROMOTED && action.failover.resigns_term != 0)
-        incident_keep_reason(ocf);
-    if (result != FAILOVER_FAILED)
-        dismissal_tend_gate(&action);
-    contact_tend(&action);
-    moves_review(&action, false);
-    action_end(&action);
-    return code;
-}
-
-int lifecycle_monitor(struct ocf *ocf)
-{
-    struct tally_lags lags = {.count = 0};
-    int code = check_server(ocf, &lags);
-
-    if (code == OCF_FAILED_PROMOTED || code == OCF_ERR_GENERIC)
-        incident_keep_reason(ocf);
-    if (!ocf_is_probe(ocf))
-        tally_write_lags(paths_run_dir(), ocf_instance(ocf), &lags);
-    return code;
 }
 
 /* --- changes of the role --- */
@@ -756,7 +457,7 @@ int lifecycle_notify(struct ocf *ocf)
     if (lifecycle_is_notice("pre", "promote"))
         prepare_promotion(&action);
     else
-        monitor_standby(&action);
+        standby_monitor(&action);
     action_end(&action);
     return OCF_SUCCESS;
 }

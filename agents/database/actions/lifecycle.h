@@ -1,4 +1,11 @@
-/* lifecycle: what each OCF action of database.h does with the server, once it has the turn (turn.h). */
+/* lifecycle: what each OCF action of database.h does with the server, once it has the turn (turn.h).
+ *
+ * WHAT
+ *   lifecycle_monitor.c has the monitor, and lifecycle.c the other actions.
+ *
+ * NOT HERE
+ *   What several actions do with a standby: standby.h.
+ */
 #ifndef HOTWARM_AGENTS_DATABASE_ACTIONS_LIFECYCLE_H
 #define HOTWARM_AGENTS_DATABASE_ACTIONS_LIFECYCLE_H
 

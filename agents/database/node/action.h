@@ -7,7 +7,7 @@
  *      action_begin --> failover_… --> role_publish --> action_end
  *
  * NOT HERE
- *   What each action does: lifecycle.c.
+ *   What each action does: lifecycle.h.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_NODE_ACTION_H
 #define HOTWARM_AGENTS_DATABASE_NODE_ACTION_H
