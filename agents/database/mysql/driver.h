@@ -8,6 +8,8 @@
  *                    forced there is never reported as committed
  *      accounts      account.h, login.h. They are local to each node, and not logged
  *
+ *   driver.c has the table of the calls. Those that change the server's role are in role/: demote.h,
+ *   follow.h, rebuild.h and promote.h.
  *   The steps are the same for MariaDB and MySQL; dialect.h has the differences.
  *   In this folder, "fails with a reason" means: calls ocf_reason and returns non-zero.
  *

@@ -43,14 +43,18 @@ driver_sources += \
 	agents/database/mysql/report/site_lag.c agents/database/mysql/report/site_lag.h \
 	agents/database/mysql/role/backlog.c agents/database/mysql/role/backlog.h \
 	agents/database/mysql/role/closing.c agents/database/mysql/role/closing.h \
+	agents/database/mysql/role/demote.c agents/database/mysql/role/demote.h \
 	agents/database/mysql/role/displaced.c agents/database/mysql/role/displaced.h \
 	agents/database/mysql/role/errant.c agents/database/mysql/role/errant.h \
 	agents/database/mysql/role/errant_log.c agents/database/mysql/role/errant_log.h \
 	agents/database/mysql/role/errant_primary.c agents/database/mysql/role/errant_primary.h \
+	agents/database/mysql/role/follow.c agents/database/mysql/role/follow.h \
 	agents/database/mysql/role/harmless.c agents/database/mysql/role/harmless.h \
 	agents/database/mysql/role/import.c agents/database/mysql/role/import.h \
 	agents/database/mysql/role/logging.c agents/database/mysql/role/logging.h \
+	agents/database/mysql/role/promote.c agents/database/mysql/role/promote.h \
 	agents/database/mysql/role/read_only.c agents/database/mysql/role/read_only.h \
+	agents/database/mysql/role/rebuild.c agents/database/mysql/role/rebuild.h \
 	agents/database/mysql/role/shutdown.c agents/database/mysql/role/shutdown.h \
 	agents/database/mysql/role/upkeep.c agents/database/mysql/role/upkeep.h \
 	agents/database/mysql/server/accepted.c agents/database/mysql/server/accepted.h \
