@@ -86,6 +86,8 @@ libadmin_a_SOURCES = \
 	tools/facts/cluster.c tools/facts/cluster.h \
 	tools/facts/corosync.c tools/facts/corosync.h \
 	tools/facts/database.c tools/facts/database.h \
+	tools/facts/database_marks.c tools/facts/database_marks.h \
+	tools/facts/database_member.c tools/facts/database_member.h \
 	tools/facts/database_primary.c tools/facts/database_primary.h \
 	tools/facts/database_view.c tools/facts/database_view.h \
 	tools/facts/defects.c tools/facts/defects.h \

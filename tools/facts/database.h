@@ -24,12 +24,13 @@
  *   with synchronous replication, the record counts it. A node without a report is not sound.
  *   A mark excuses the score or the count. The database is then redundant if enough standbys
  *   lack nosync, and one lacks nofailover.
- *   Where Pacemaker runs the resource, a member gets its rule (diagnose.h) here:
+ *   Where Pacemaker runs the resource, a member gets its rule (diagnose.h) from database_member.h, or here:
  *
  *      no-report, busy, foreign, copying, copy-fails, not-replicating, not-ready,
  *      writes-wait, lease-lapsed, nofailover, defect
  *
  *   Positions, lag and settings: reports.h. Hangs, stalled disks and lost links: stalls.h.
+ *   The marks: database_marks.h. Who serves ahead of Pacemaker, and the lease: database_primary.h.
  *   Preconditions: defects.h. The agent decides whether a standby's defect makes it unready.
  *   A second site: sites.h. At a standby site, no commit waits, and there is no lease.
  *

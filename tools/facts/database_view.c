@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "agents/database/rules/site.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/wording.h"
 
@@ -33,4 +34,17 @@ struct place view_place(const struct view *view, json_t *member, size_t at)
     if (len > 0 && place.health.why[len - 1] == '.')
         place.health.why[len - 1] = '\0';
     return place;
+}
+
+bool view_needs_acks(const struct view *view)
+{
+    const char *pending = tree_get_text(
+        tree_find(view->group->tree, "members", "node", view->record.primary),
+        "pending_settings");
+
+    if (view->group->restarts && (lines_has_word(pending, "rep_mode") ||
+                                  lines_has_word(pending, "sync")))
+        return false;
+    return cluster_needs_members(view->group->resource) &&
+           !site_is_standby(&view->record);
 }

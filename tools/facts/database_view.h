@@ -31,4 +31,11 @@ bool view_runs(const struct view *view, const json_t *member);
 /* `at`: the index of `member` among the group's. The result points into the view and its tree. */
 struct place view_place(const struct view *view, json_t *member, size_t at);
 
+/*
+ * Whether the primary must wait for standbys to count as redundant. For hotwarm
+ * restart it need not if synchronous replication is only pending: the primary
+ * was started asynchronous, and only that restart can change it.
+ */
+bool view_needs_acks(const struct view *view);
+
 #endif
