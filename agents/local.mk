@@ -86,7 +86,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/runtime/cluster_secret.c agents/database/runtime/cluster_secret.h \
 	agents/database/actions/database.c agents/database/actions/database.h \
 	agents/database/rules/decision.c agents/database/rules/decision.h \
-	agents/database/rules/decision_promote.c \
+	agents/database/rules/decision_promote.c agents/database/rules/phrases.h \
 	agents/database/rules/needed.c agents/database/rules/needed.h \
 	agents/database/rules/decision_explain.c agents/database/rules/decision_explain.h \
 	agents/database/node/contact.c agents/database/node/contact.h \

@@ -16,6 +16,7 @@
 #include "tools/commands/path.h"
 #include "tools/facts/group.h"
 #include "tools/facts/replica.h"
+#include "tools/facts/wording.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
 
@@ -148,7 +149,7 @@ static int refused(const char *error)
 
     if (strstr(error, "CLUSTERDOWN") == error)
         advice = "; to save what this replica holds, stop it and try again";
-    else if (strstr(error, "ERR HOTWARM knows") == error)
+    else if (wording_is_unknown_request(error))
         advice = "; it is older than this tool: restart it";
     return report_failure(COMMAND_FAILED, "the daemon refuses the backup: %s%s",
                           error, advice);

@@ -9,6 +9,7 @@
 #include "lib/ctl.h"
 #include "lib/ocf.h"
 #include "tools/facts/lines.h"
+#include "tools/facts/wording.h"
 
 enum { ASK_MS = 5000 }; /* more than a survey takes */
 
@@ -44,7 +45,7 @@ static int ask(const char *run_dir, const char *group, const char *const *words,
     if (rc != 0)
         return rc == ECONNREFUSED ? ENOENT : rc < 0 ? EPROTO : rc;
     if (reply->type == REDIS_REPLY_ERROR)
-        rc = strstr(reply->str, "HOTWARM knows") != NULL ? ENOTSUP : EBUSY;
+        rc = wording_is_unknown_request(reply->str) ? ENOTSUP : EBUSY;
     if (reply->type == REDIS_REPLY_STRING)
         take(to, reply);
     for (size_t i = 0; reply->type == REDIS_REPLY_ARRAY && i < reply->elements;

@@ -13,6 +13,7 @@
 #include "tools/facts/corosync.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/reports.h"
+#include "tools/facts/wording.h"
 #include "tools/rules.h"
 
 enum {
@@ -328,7 +329,7 @@ static void add_database_failover(const struct reading *reading, size_t place,
 static bool is_false_alarm(const struct event *event)
 {
     return event->kind == EVENT_ACTION_FAILED &&
-           (strstr(event->text, "has failed: Cancelled") != NULL ||
+           (wording_is_cancelled_action(event->text) ||
             lines_has_word("190 191", event_get(event, "code")));
 }
 

@@ -15,6 +15,9 @@
 
 enum { ASK_MS = 3000, NAME_MOST = 63 };
 
+/* In the key lost_slots, this is between a name and its reason. */
+#define BEFORE_REASON " ("
+
 enum list { LOST, PRESENT };
 
 /* `name` and `value` may be NULL. NULL after a failure. */
@@ -114,8 +117,8 @@ void lost_slots_take(const struct group *group, const char *run_dir)
                      "It is not known whether %s has lost replication slots.",
                      group->name);
     json_object_foreach (slots, name, reason) {
-        buf_printf(&text, "%s%s (%s)", text.len > 0 ? " " : "", name,
-                   json_string_value(reason));
+        buf_printf(&text, "%s%s" BEFORE_REASON "%s)", text.len > 0 ? " " : "",
+                   name, json_string_value(reason));
     }
     if (text.len > 0)
         tree_text(group->tree, "lost_slots", "%.*s", (int)text.len,
@@ -141,7 +144,8 @@ void lost_slots_add_finding(json_t *result, const json_t *tree)
         const size_t len = strcspn(at, " ");
 
         /* A reason may have parentheses of its own. */
-        if (is_name(at, len) && strncmp(at + len, " (", 2) == 0)
+        if (is_name(at, len) &&
+            strncmp(at + len, BEFORE_REASON, strlen(BEFORE_REASON)) == 0)
             buf_printf(&names, "%s%.*s", names.len > 0 ? "," : "", (int)len,
                        at);
         at += strcspn(at, ")");

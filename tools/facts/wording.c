@@ -3,13 +3,15 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/database/rules/phrases.h"
+
 static struct health_reason adoption(enum health_code code, const char *command)
 {
     struct health_reason reason = {.code = code};
     char *node = reason.node;
 
     if (command != NULL &&
-        sscanf(command, "hotwarm adopt %*s %127[^ ;]", node) == 1 &&
+        sscanf(command, PHRASES_ADOPT "%*s %127[^ ;]", node) == 1 &&
         node[strlen(node) - 1] == '.')
         node[strlen(node) - 1] = '\0';
     return reason;
@@ -17,15 +19,15 @@ static struct health_reason adoption(enum health_code code, const char *command)
 
 struct health_reason wording_reason(const char *why)
 {
-    const char *adopt = strstr(why, "hotwarm adopt "),
-               *cut = strstr(why, "cannot connect to ");
+    const char *adopt = strstr(why, PHRASES_ADOPT),
+               *cut = strstr(why, PHRASES_CANNOT_CONNECT);
     struct health_reason reason = {.code = HEALTH_OTHER};
 
-    if (strstr(why, "may hold writes") != NULL)
+    if (strstr(why, PHRASES_MAY_HOLD_WRITES) != NULL)
         return adoption(HEALTH_POSSIBLE_LOSS, adopt);
-    if (adopt != NULL || strstr(why, "has more data") != NULL)
+    if (adopt != NULL || strstr(why, PHRASES_HAS_MORE_DATA) != NULL)
         return adoption(HEALTH_CHOOSE_DATA, adopt);
-    if (cut != NULL && sscanf(cut, "cannot connect to %127s port %5u",
+    if (cut != NULL && sscanf(cut, PHRASES_CANNOT_CONNECT "%127s port %5u",
                               reason.node, &reason.port) == 2)
         reason.code = HEALTH_UNREACHABLE;
     else if (strstr(why, "a full resynchronization ") != NULL)
@@ -38,14 +40,24 @@ struct health_reason wording_reason(const char *why)
 
 size_t wording_before_last_failure(const char *why)
 {
-    const char *failure = strstr(why, "the last attempt ");
+    const char *failure = strstr(why, PHRASES_LAST_ATTEMPT);
 
     if (failure == NULL)
-        failure = strstr(why, "the last copy ");
+        failure = strstr(why, PHRASES_LAST_COPY);
     return failure != NULL ? (size_t)(failure - why) : strlen(why);
 }
 
 bool wording_asks_for_reset(const char *why)
 {
     return strstr(why, "hotwarm reset") != NULL;
+}
+
+bool wording_is_unknown_request(const char *error)
+{
+    return strstr(error, "ERR HOTWARM knows") == error;
+}
+
+bool wording_is_cancelled_action(const char *text)
+{
+    return strstr(text, "has failed: Cancelled") != NULL;
 }

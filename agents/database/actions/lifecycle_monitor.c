@@ -21,6 +21,7 @@
 #include "agents/database/node/turn.h"
 #include "agents/database/report/details.h"
 #include "agents/database/rules/node_list.h"
+#include "agents/database/rules/phrases.h"
 #include "agents/database/rules/precondition.h"
 #include "agents/database/runtime/incident.h"
 #include "agents/database/runtime/setback.h"
@@ -39,7 +40,7 @@ static int degraded(const struct action *action, const char *what,
      * If the reason is too long, Pacemaker cuts it, and a command that is cut
      * off might name another node. So keep at most the first sentence.
      */
-    if (promoted && strstr(why, " hotwarm ") != NULL &&
+    if (promoted && strstr(why, PHRASES_COMMAND) != NULL &&
         strlen(what) + strlen(why) > OCF_REASON_MAX) {
         const char *end = strstr(why, ". "), *name = ocf_instance(action->ocf);
 

@@ -6,6 +6,7 @@
 
 #include "agents/database/copy/copy_attempts.h"
 #include "agents/database/copy/copy_cause.h"
+#include "agents/database/rules/phrases.h"
 #include "agents/database/runtime/budget.h"
 
 enum { PAUSE_MS = 50 };
@@ -15,7 +16,7 @@ static bool has_failed(const struct database *database,
 {
     if (!smallfile_read_line(&job->dir, "failed", cause, DRIVER_TROUBLE_BYTES))
         return false;
-    database_trouble(database, "the last attempt failed: %s", cause);
+    database_trouble(database, PHRASES_LAST_ATTEMPT "failed: %s", cause);
     return true;
 }
 

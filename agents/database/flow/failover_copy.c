@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agents/database/flow/failover_parts.h"
+#include "agents/database/rules/phrases.h"
 
 /* Names a donor for the copy in the record, or another one if the first is gone. */
 static enum failover_result ask_for_copy(struct failover *failover,
@@ -219,7 +220,7 @@ static enum failover_result prepare_copy(struct failover *failover,
         failover_explain(
             failover,
             "%s has lost data, and cannot send a copy. To keep what "
-            "it has: hotwarm adopt %s %s",
+            "it has:" PHRASES_ADOPT "%s %s",
             source, failover->policy.resource, source);
         failover->out.reason = health_make_reason(HEALTH_CHOOSE_DATA, source);
         return FAILOVER_WAITS;

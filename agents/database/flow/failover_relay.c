@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agents/database/flow/failover_site_parts.h"
+#include "agents/database/rules/phrases.h"
 
 /* --- comparing with a source --- */
 
@@ -130,7 +131,7 @@ static enum failover_result cannot_take(struct failover *failover,
     if (site_is_forced(record)) {
         failover_explain(failover,
                          "%s has changes that did not come from " SITE_NODE
-                         ". To open with them: hotwarm adopt %s %s",
+                         ". To open with them:" PHRASES_ADOPT "%s %s",
                          failover->self, failover->policy.resource,
                          failover->self);
         failover->out.reason =

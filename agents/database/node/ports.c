@@ -9,10 +9,9 @@
 #include "agents/common/launch.h"
 #include "agents/database/node/action.h"
 #include "agents/database/report/inspection.h"
+#include "agents/database/rules/phrases.h"
 #include "lib/buf.h"
 #include "lib/knock.h"
-
-#define CANNOT_CONNECT "cannot connect to "
 
 enum { MEMBERSHIP_MS = 1000, COMMAND_BYTES = 96 };
 
@@ -132,7 +131,7 @@ void ports_explain(struct action *action)
     struct knock knock;
 
     /* A reason that ends in a command must not be cut off. */
-    if (strstr(why, " hotwarm ") != NULL ||
+    if (strstr(why, PHRASES_COMMAND) != NULL ||
         !prepare(action, &record, &knock.port) || record.term == 0 ||
         record.ending || !is_peer(action, record.primary) ||
         record_is_final(&record, record_get(&record, record.primary)))
@@ -145,10 +144,12 @@ void ports_explain(struct action *action)
         health_make_reason(HEALTH_UNREACHABLE, record.primary);
     action->failover.out.reason.port = knock.port;
     snprintf(before, sizeof before, "%s",
-             strncmp(why, CANNOT_CONNECT, strlen(CANNOT_CONNECT)) == 0 ? ""
-                                                                       : why);
+             strncmp(why, PHRASES_CANNOT_CONNECT,
+                     strlen(PHRASES_CANNOT_CONNECT)) == 0
+                 ? ""
+                 : why);
     snprintf(why, DECISION_WHY_BYTES,
-             CANNOT_CONNECT "%.60s port %u (%.60s): %.60s%s%.280s",
+             PHRASES_CANNOT_CONNECT "%.60s port %u (%.60s): %.60s%s%.280s",
              record.primary, knock.port, knock.host,
              knock_error_text(knock.error), before[0] != '\0' ? "; " : "",
              before);

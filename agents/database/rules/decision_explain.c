@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agents/database/rules/node_list.h"
+#include "agents/database/rules/phrases.h"
 
 __attribute__((format(printf, 2, 3))) static void because(
     struct decision *decision, const char *format, ...)
@@ -32,7 +33,7 @@ static void or_adopt(struct decision *decision,
                                                       : HEALTH_CHOOSE_DATA,
         node);
     snprintf(decision->why + len, sizeof decision->why - len,
-             ": hotwarm adopt %s %s%s", policy->resource, node,
+             ":" PHRASES_ADOPT "%s %s%s", policy->resource, node,
              by_setting && !policy->despite_loss
                  ? " (or on_possible_loss=promote)"
                  : "");
@@ -44,13 +45,13 @@ void decision_explain_foreign(const struct record_node *node,
 {
     if (node->contests)
         snprintf(why, DECISION_WHY_BYTES,
-                 "restored or foreign data. Keep: hotwarm adopt %.90s %s; "
-                 "discard: hotwarm reinit %.90s %s",
+                 "restored or foreign data. Keep:" PHRASES_ADOPT "%.90s %s; "
+                 "discard:" PHRASES_COMMAND "reinit %.90s %s",
                  policy->resource, node->name, policy->resource, node->name);
     else
         snprintf(why, DECISION_WHY_BYTES,
-                 "its data are not known as this database's. To replace them: "
-                 "hotwarm reinit %.100s %s",
+                 "its data are not known as this database's. To replace "
+                 "them:" PHRASES_COMMAND "reinit %.100s %s",
                  policy->resource, node->name);
 }
 
@@ -106,7 +107,7 @@ void decision_explain_different(const char *one, const char *other,
                                 struct decision *decision)
 {
     because(decision,
-            "%s and %s hold different data: type hotwarm adopt %s NODE "
+            "%s and %s hold different data: type" PHRASES_ADOPT "%s NODE "
             "for the node whose data count",
             one, other, policy->resource);
     decision->reason.code = HEALTH_CHOOSE_DATA;
@@ -126,7 +127,9 @@ void decision_explain_silent(const char *silent, const char *left,
                              const struct decision_policy *policy,
                              struct decision *decision)
 {
-    because(decision, "%s has more data, and does not answer. Accept the loss",
+    because(decision,
+            "%s " PHRASES_HAS_MORE_DATA
+            ", and does not answer. Accept the loss",
             silent);
     or_adopt(decision, policy, left, false);
 }
@@ -208,7 +211,8 @@ void decision_explain_wait(const struct record *record, const char *self,
         return;
     } else {
         name_missing(record, obstacles->missing, missing, sizeof missing);
-        because(decision, "%s may hold writes that %s lacks. Accept the loss",
+        because(decision,
+                "%s " PHRASES_MAY_HOLD_WRITES " that %s lacks. Accept the loss",
                 missing, self);
         decision->reason.code = HEALTH_POSSIBLE_LOSS;
     }

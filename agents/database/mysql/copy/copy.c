@@ -30,6 +30,7 @@
 #include "agents/database/mysql/server/paths.h"
 #include "agents/database/mysql/server/position.h"
 #include "agents/database/mysql/server/user.h"
+#include "agents/database/rules/phrases.h"
 #include "agents/database/runtime/budget.h"
 #include "agents/database/runtime/durable.h"
 
@@ -213,7 +214,7 @@ static int start(void *context)
     if (smallfile_exists(receiver->dir, "key") &&
         !smallfile_exists(receiver->dir, "failed")) {
         ocf_log(ocf, LOG_WARNING, "the copy was killed, and starts again");
-        database_trouble(session->database, "the last copy was killed");
+        database_trouble(session->database, PHRASES_LAST_COPY "was killed");
     }
     if (mysql_copy_input_layout(ocf, session->conn) != 0)
         return 1;
@@ -292,8 +293,9 @@ static void report_progress(const struct mysql_session *session,
                  by);
     if (smallfile_read_line(dir, "previous", cause, sizeof cause) &&
         (done == 0 || strstr(cause, MYSQL_SERVER_FULL) == NULL))
-        database_trouble(session->database, "%s; the last copy failed: %s",
-                         progress, cause);
+        database_trouble(session->database,
+                         "%s; " PHRASES_LAST_COPY "failed: %s", progress,
+                         cause);
     else if (session->database->trouble[0] == '\0')
         database_trouble(session->database, "%s", progress);
 }

@@ -9,6 +9,7 @@
 #include "agents/database/mysql/server/clients.h"
 #include "agents/database/mysql/server/group.h"
 #include "agents/database/mysql/server/param.h"
+#include "agents/database/rules/phrases.h"
 
 enum { BLOCKED_S = 10 };
 enum { ACCESS_DENIED = 1045, DENIED_BY_PLUGIN = 1698 };
@@ -96,7 +97,7 @@ static void diagnose(const struct database *database, struct mysql_conn *conn,
     else if (!mysql_source_runs(conn, "IO") &&
              mysql_conn_is_full(mysql_conn_number(conn, "Last_IO_Errno"),
                                 error))
-        snprintf(text, size, "cannot connect to %s: " MYSQL_SERVER_FULL,
+        snprintf(text, size, PHRASES_CANNOT_CONNECT "%s: " MYSQL_SERVER_FULL,
                  status->source);
     else if (!mysql_source_runs(conn, "IO") && *error != '\0')
         snprintf(text, size, "%s", error);

@@ -17,6 +17,7 @@
 
 #include "agents/common/as_user.h"
 #include "agents/common/library.h"
+#include "agents/database/rules/phrases.h"
 #include "agents/database/runtime/budget.h"
 #include "lib/buf.h"
 #include "lib/mem.h"
@@ -214,7 +215,7 @@ struct mysql_conn *mysql_conn_open(const struct mysql_conn_target *target,
     if (mysql_conn_is_refusal(conn))
         failure->refusal = conn->error;
     snprintf(failure->why, sizeof failure->why,
-             "cannot connect to %.100s as %.60s: %s",
+             PHRASES_CANNOT_CONNECT "%.100s as %.60s: %s",
              target->socket != NULL ? target->socket : target->host,
              target->user, why);
     mysql_conn_close(conn);

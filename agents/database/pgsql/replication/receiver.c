@@ -17,6 +17,7 @@
 #include "agents/database/pgsql/server/position.h"
 #include "agents/database/pgsql/server/site.h"
 #include "agents/database/pgsql/server/standby_settings.h"
+#include "agents/database/rules/phrases.h"
 #include "agents/database/runtime/route.h"
 #include "agents/database/site/link.h"
 
@@ -64,7 +65,7 @@ static struct pgsql_libpq *connect_to(const struct pgsql_session *session,
                  "%.80s has a different database", source);
     else
         snprintf(trouble, DRIVER_TROUBLE_BYTES,
-                 "cannot connect to %.80s: %.150s", source,
+                 PHRASES_CANNOT_CONNECT "%.80s: %.150s", source,
                  conn != NULL ? pgsql_libpq_error(conn) : cause);
     pgsql_libpq_close(conn);
     return NULL;

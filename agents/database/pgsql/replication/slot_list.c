@@ -388,8 +388,9 @@ void pgsql_slot_list_report_lost(struct pgsql_session *session)
     /* The end of a long note is cut off. */
     while (rest != NULL && strchr(rest, '(') != NULL) {
         char *names = strsep(&rest, "("), *reason = strsep(&rest, ")"), *name;
-        bool of_copies = strstr(reason, "their copies") == reason;
-        bool unnamed = of_copies || strstr(names, "those that ") != NULL;
+        bool of_copies = strstr(reason, PGSQL_SLOT_LIST_COPIES) == reason;
+        bool unnamed =
+            of_copies || strstr(names, PGSQL_SLOT_LIST_UNNAMED) != NULL;
 
         /* The missing slots have just been reported by name. */
         if (unnamed && !(of_copies && missing > 0))

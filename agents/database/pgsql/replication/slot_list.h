@@ -51,8 +51,12 @@ void pgsql_slot_list_update(struct pgsql_session *session,
  * it lacks, as lost. */
 void pgsql_slot_list_report_lost(struct pgsql_session *session);
 
-/* For a promotion. `slots` has the form "NAME... (REASON)", once or more. In place of names it may
- * have "all", or words that begin with "those that". */
+/* The note is a stored file, which an earlier release may have written, so these must not change. */
+#define PGSQL_SLOT_LIST_UNNAMED "those that "
+#define PGSQL_SLOT_LIST_COPIES "their copies"
+
+/* For a promotion. `slots` has the form "NAME... (REASON)", once or more. In place of names it may have
+ * words that begin with PGSQL_SLOT_LIST_UNNAMED, or any words if REASON begins with PGSQL_SLOT_LIST_COPIES. */
 void pgsql_slot_list_note_lost(const struct pgsql_session *session,
                                const char *slots);
 

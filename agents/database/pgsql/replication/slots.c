@@ -286,9 +286,9 @@ void pgsql_slots_follow(struct pgsql_session *session, const char *node)
 static void install(const struct pgsql_session *session)
 {
     if (!pgsql_slot_copies_install(session) || !set_mark(session, "taken"))
-        pgsql_slot_list_note_lost(
-            session,
-            "those that are missing (their copies cannot be installed)");
+        pgsql_slot_list_note_lost(session, PGSQL_SLOT_LIST_UNNAMED
+                                  "are missing (" PGSQL_SLOT_LIST_COPIES
+                                  " cannot be installed)");
 }
 
 int pgsql_slots_take_over(struct pgsql_session *session, const char *node)
@@ -375,7 +375,7 @@ static void report_stale(struct pgsql_session *session)
             "names " SLOTS " OR " PGSQL_SLOT_LISTED("slots.frozen"),
             are_stale(session) ? stale_condition(session) : "false")
             ? pgsql_conn_text(session->conn, "names")
-            : "those that remain";
+            : PGSQL_SLOT_LIST_UNNAMED "remain";
 
     snprintf(text, sizeof text, "%.500s (they are out of date: drop them)",
              names);
@@ -427,7 +427,8 @@ enum pgsql_slots_need pgsql_slots_prepare(struct pgsql_session *session,
     if (!has_slots)
         copies = pgsql_slot_copies_extract(session, refusal);
     if (copies < 0)
-        pgsql_slot_list_note_lost(session, "all (their copies cannot be read)");
+        pgsql_slot_list_note_lost(session, "all (" PGSQL_SLOT_LIST_COPIES
+                                           " cannot be read)");
     /*
      * An installed copy may have the flag of a synchronized slot, but must not
      * be removed as a frozen one.
@@ -465,13 +466,13 @@ int pgsql_slots_start_as_primary(const struct pgsql_session *session,
     int code;
 
     if (!pgsql_slot_frozen_remove(&session->paths) || !remove_stale(session))
-        pgsql_slot_list_note_lost(
-            session, "those that remain (they are out of date: drop them)");
+        pgsql_slot_list_note_lost(session, PGSQL_SLOT_LIST_UNNAMED
+                                  "remain (they are out of date: drop them)");
     else if (need == PGSQL_SLOTS_COPIES && set_mark(session, "unused"))
         install(session);
     else if (need == PGSQL_SLOTS_COPIES)
-        pgsql_slot_list_note_lost(session,
-                                  "all (their copies cannot be installed)");
+        pgsql_slot_list_note_lost(session, "all (" PGSQL_SLOT_LIST_COPIES
+                                           " cannot be installed)");
     code = pgsql_start_as_primary(&session->paths);
     /*
      * The server does not start with a slot that it cannot load, so the agent

@@ -15,6 +15,7 @@
 
 #include "agents/common/as_user.h"
 #include "agents/database/pgsql/server/param.h"
+#include "agents/database/rules/phrases.h"
 #include "agents/database/runtime/budget.h"
 #include "lib/buf.h"
 #include "lib/cursor.h"
@@ -450,8 +451,8 @@ static struct pgsql_conn *attempt(const struct pgsql_paths *paths,
     close(fd);
     conn = mem_calloc(1, sizeof *conn);
     conn->fd = -1;
-    snprintf(conn->error, sizeof conn->error, "cannot connect to %.200s: %s",
-             target->socket,
+    snprintf(conn->error, sizeof conn->error,
+             PHRASES_CANNOT_CONNECT "%.200s: %s", target->socket,
              rc != 0 ? strerror(rc) : "another user listens there");
     return conn;
 }
