@@ -67,8 +67,9 @@ struct attempt {
     int error;
 };
 
-static void judge(json_t *result, const struct group *group,
-                  const struct port *port, const struct attempt *attempt)
+/* Returns the error of the finding that it adds, or 0. */
+static int judge(json_t *result, const struct group *group,
+                 const struct port *port, const struct attempt *attempt)
 {
     const json_t *member =
         tree_find(group->tree, "members", "node", attempt->node);
@@ -82,7 +83,7 @@ static void judge(json_t *result, const struct group *group,
                    cluster_parameter(group->resource, port->bind)[0] == '\0';
 
     if (attempt->error == 0 || (attempt->error == ECONNREFUSED && !listens))
-        return;
+        return 0;
     tree_copy(findings_add(result,
                            port->agent == NULL ? DOCTOR_HTTP_PORT
                            : port->optional    ? DOCTOR_LANE_PORT
@@ -91,6 +92,7 @@ static void judge(json_t *result, const struct group *group,
                            attempt->number, knock_error_text(attempt->error),
                            attempt->node, FIREWALL_COMMAND(attempt->number)),
               member, "node");
+    return attempt->error;
 }
 
 static const char *number_of(const struct group *group, const struct port *port)
@@ -130,12 +132,13 @@ static void try_from_here(json_t *result, const struct group *group,
 }
 
 /* What the last monitor on `from` could not reach. `tried`: try_from_here has a newer result
- * for this node and the first link. */
-static void take_report(json_t *result, const struct group *group,
+ * for this node and the first link. Returns whether it has added a finding about a refused connection. */
+static bool take_report(json_t *result, const struct group *group,
                         const struct port *port, const char *from, char *lines,
                         bool tried)
 {
     struct attempt attempt = {.from = from};
+    bool refused = false;
 
     tried = tried && tree_is(group->cluster, "local", from);
     while (lines != NULL) {
@@ -151,14 +154,15 @@ static void take_report(json_t *result, const struct group *group,
                              address_of(group->cluster, attempt.node)) == 0))
             continue;
         attempt.error = (int)strtol(line, NULL, 10);
-        judge(result, group, port, &attempt);
+        refused |= judge(result, group, port, &attempt) == ECONNREFUSED;
     }
+    return refused;
 }
 
-/* False: the group does not answer. */
+/* False: the group does not answer. *refused is the result of take_report. */
 static bool read_report(json_t *result, const struct group *group,
                         const struct port *port, const char *run_dir,
-                        const char *from, bool tried)
+                        const char *from, bool tried, bool *refused)
 {
     char path[PATH_MAX], key[PATH_MAX];
     redisReply *reply;
@@ -169,8 +173,8 @@ static bool read_report(json_t *result, const struct group *group,
     if (ctl_ask(path, now_ms() + ASK_MS, 2, (const char *const[]){"GET", key},
                 &reply) != 0)
         return false;
-    if (reply->type == REDIS_REPLY_STRING)
-        take_report(result, group, port, from, reply->str, tried);
+    *refused = reply->type == REDIS_REPLY_STRING &&
+               take_report(result, group, port, from, reply->str, tried);
     freeReplyObject(reply);
     return true;
 }
@@ -196,15 +200,14 @@ static void take_reports(json_t *result, const struct group *group,
         if (!tree_has(member, "health") || tree_is(member, "health", "unknown"))
             continue;
         draft = json_object();
-        answers = read_report(draft, group, port, run_dir, from, tried);
-        TREE_EACH (finding, draft, "findings")
-            refused |= strstr(tree_get_text(finding, "text"),
-                              knock_error_text(ECONNREFUSED)) != NULL;
+        answers =
+            read_report(draft, group, port, run_dir, from, tried, &refused);
         json_decref(draft);
         if (refused && !reports_await(group, run_dir, member) &&
             rules_match(member, MEMBER_COPYING))
             continue;
-        if (!answers || !read_report(result, group, port, run_dir, from, tried))
+        if (!answers ||
+            !read_report(result, group, port, run_dir, from, tried, &refused))
             return;
     }
 }
