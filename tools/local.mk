@@ -36,10 +36,15 @@ libadmin_a_SOURCES = \
 	tools/commands/reinit.c \
 	tools/commands/remove_voter.c \
 	tools/commands/reset.c \
-	tools/commands/restart.c tools/commands/restart.h \
 	tools/commands/nodes.c \
 	tools/commands/ready.c tools/commands/ready.h \
 	tools/commands/restore.c \
+	tools/restart/restart.c tools/restart/restart.h \
+	tools/restart/restart_check.c tools/restart/restart_check.h \
+	tools/restart/restart_losses.c tools/restart/restart_losses.h \
+	tools/restart/restart_plan.c tools/restart/restart_plan.h \
+	tools/restart/restart_steps.c tools/restart/restart_steps.h \
+	tools/restart/restart_state.h \
 	tools/setup/former_nodes.c tools/setup/former_nodes.h \
 	tools/setup/setup.c \
 	tools/setup/setup_cib.c tools/setup/setup_cib.h \

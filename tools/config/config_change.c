@@ -4,11 +4,11 @@
 #include <string.h>
 
 #include "tools/commands/move.h"
-#include "tools/commands/restart.h"
 #include "tools/config/config_plan.h"
 #include "tools/config/config_verify.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
+#include "tools/restart/restart.h"
 #include "tools/rules.h"
 
 /* Notes, besides those of config_state.h. */

@@ -3,13 +3,13 @@
 #include <string.h>
 
 #include "tools/commands/move.h"
-#include "tools/commands/restart.h"
 #include "tools/config/config_plan.h"
 #include "tools/facts/group.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/reports.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
+#include "tools/restart/restart.h"
 
 /* As verbs of the tasks. */
 static const char *const *copied_files(const struct order *order)

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "tools/commands/confirm.h"
-#include "tools/commands/restart.h"
 #include "tools/output/report.h"
 #include "tools/output/text.h"
+#include "tools/restart/restart.h"
 
 void config_plan_add_difference(struct config_change *change, size_t at,
                                 json_t *warnings)

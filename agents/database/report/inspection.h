@@ -41,6 +41,10 @@ enum {
 
 #define INSPECTION_FACT "fact: "
 
+/* Begins each defect mysql-table-engine whose table a restart empties. Released agents send the same
+ * code for all engines, so the tool has only this prefix to go by, and it must not change. */
+#define INSPECTION_MEMORY_TABLE "the MEMORY table "
+
 struct inspection;
 
 /* --- for drivers --- */

@@ -112,7 +112,8 @@ void settings_add_pending(struct settings *settings, const char *name)
 
 void settings_add_unsaved_account(struct settings *settings, const char *name)
 {
-    buf_printf(&settings->remarks, "unsaved user %.*s\n", NAME_BYTES, name);
+    buf_printf(&settings->remarks, SETTINGS_UNSAVED_ACCOUNT " %.*s\n",
+               NAME_BYTES, name);
 }
 
 void settings_add_invalid(struct settings *settings, const char *where)

@@ -8,6 +8,7 @@
  *      as_primary max_connections 80                 what the two sites compare
  *      pending max_connections                       a restart would change it
  *      unsaved maxmemory                             a restart would take it back
+ *      unsaved user app                              the same for an account
  *      invalid /etc/postgresql.conf line 7           a start would fail
  *
  *   A server that cannot tell what a restart would change has its files read instead. A
@@ -31,6 +32,7 @@
 #include "lib/ocf.h"
 
 #define SETTINGS_AS_PRIMARY "as_primary"
+#define SETTINGS_UNSAVED_ACCOUNT "unsaved user"
 
 struct settings {
     struct setting *running, *configured; /* lists, in the order of addition */

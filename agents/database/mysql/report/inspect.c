@@ -411,7 +411,8 @@ static bool check_durability(const struct check *check)
 static bool check_engines(const struct check *check)
 {
     return report_briefly(
-        check, "SELECT CONCAT('the ', engine, ' table ', table_schema, '.', "
+        check, "SELECT CONCAT(IF(engine='MEMORY', '" INSPECTION_MEMORY_TABLE
+               "', CONCAT('the ', engine, ' table ')), table_schema, '.', "
                "table_name, IF(engine='MEMORY', "
                "' loses its rows when a server restarts', ' has no crash "
                "recovery')) AS text FROM information_schema.tables WHERE "

@@ -1,7 +1,7 @@
 /* restart: the work of `hotwarm restart`, for other commands. Their options of the same names apply.
  * Each function prints its progress and errors, and returns an exit code. */
-#ifndef HOTWARM_COMMANDS_RESTART_H
-#define HOTWARM_COMMANDS_RESTART_H
+#ifndef HOTWARM_RESTART_RESTART_H
+#define HOTWARM_RESTART_RESTART_H
 
 #include "tools/facts/cluster.h"
 

@@ -1,0 +1,121 @@
+#include "tools/restart/restart_losses.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agents/database/report/inspection.h"
+#include "agents/database/report/settings.h"
+#include "tools/facts/database.h"
+#include "tools/facts/lines.h"
+#include "tools/facts/reports.h"
+#include "tools/restart/restart_check.h"
+
+/* The primary's pending settings that its successor neither waits for nor has taken already. */
+static void list_left_behind(const struct group *group, struct buf *names)
+{
+    const char *theirs = tree_get_text(restart_check_choose_successor(group),
+                                       "pending_settings"),
+               *rest = tree_get_text(group->primary, "pending_settings");
+    char name[128];
+
+    for (int len; sscanf(rest, "%127s%n", name, &len) == 1; rest += len) {
+        if (!lines_has_word(theirs, name) &&
+            reports_agree(group, group->primary,
+                          restart_check_choose_successor(group), name))
+            buf_printf(names, "%s%s", names->len > 0 ? ", " : "", name);
+    }
+}
+
+/* Their owners have chosen that, so a note suffices. */
+static void note_emptied_tables(const struct group *group)
+{
+    TREE_EACH (defect, group->primary, "defects") {
+        const char *text = tree_get_text(defect, "text");
+
+        if (tree_is(defect, "code",
+                    precondition_rows[PRECONDITION_PGSQL_UNLOGGED].code) ||
+            (tree_is(defect, "code",
+                     precondition_rows[PRECONDITION_MYSQL_ENGINES].code) &&
+             strncmp(text, INSPECTION_MEMORY_TABLE,
+                     strlen(INSPECTION_MEMORY_TABLE)) == 0))
+            cluster_note(group->cluster, "This restart loses rows: %s.", text);
+    }
+}
+
+/* Such as a nightly dump. Returns whether there are any. */
+static bool note_standbys_work(const struct group *group)
+{
+    bool any = false;
+
+    TREE_EACH (member, group->tree, "members") {
+        json_t *found = json_object();
+
+        if (member != database_primary_or_candidate(group))
+            reports_add_statements_of(group, member, found);
+        TREE_EACH (statement, found, "statements")
+            cluster_note(
+                group->cluster,
+                "The restart of %s ends the %s of %s, which has run for "
+                "%" PRIu64 " s.",
+                tree_get_text(member, "node"), tree_get_text(statement, "kind"),
+                tree_get_text(statement, "user"),
+                tree_get_number(statement, "age_s"));
+        any |= tree_has(found, "statements");
+        json_decref(found);
+    }
+    return any;
+}
+
+static bool has_unsaved_account(const struct group *group)
+{
+    TREE_EACH (member, group->tree, "members") {
+        const json_t *reports =
+            json_object_get(group->details, tree_get_text(member, "node"));
+
+        if (strstr(tree_get_text(reports, "settings"),
+                   "\n" SETTINGS_UNSAVED_ACCOUNT " ") != NULL)
+            return true;
+    }
+    return false;
+}
+
+/* Returns whether any would be lost. */
+static bool note_settings(const struct group *group)
+{
+    struct buf unsaved = {0}, left = {0};
+
+    reports_list_unsaved(group, &unsaved);
+    list_left_behind(group, &left);
+    const bool loses = unsaved.len + left.len > 0;
+
+    if (unsaved.len > 0)
+        cluster_note(
+            group->cluster,
+            "A restart takes back what only the running servers have: %s. To "
+            "keep a setting, first type: hotwarm config %s set NAME=VALUE",
+            buf_text(&unsaved), group->name);
+    if (has_unsaved_account(group))
+        cluster_note(group->cluster,
+                     "To keep a user, first run ACL SAVE on each node; without "
+                     "an aclfile, CONFIG REWRITE.");
+    if (left.len > 0)
+        cluster_note(
+            group->cluster,
+            "The new primary will lack what has changed only on %s: %s. To "
+            "give it to all nodes, type: hotwarm config %s set NAME=VALUE",
+            tree_get_text(group->primary, "node"), buf_text(&left),
+            group->name);
+    buf_free(&unsaved);
+    buf_free(&left);
+    return loses;
+}
+
+bool restart_losses_note(const struct group *group, const struct call *call)
+{
+    note_emptied_tables(group);
+    const bool ends_work =
+        note_standbys_work(group) && restart_check_refuses_statements(call);
+
+    return note_losses(group) || ends_work;
+}
