@@ -133,7 +133,7 @@ static int launch(const struct ocf *ocf, const struct redis_config *config,
     redis_persistence_read_rdb(config, &rdb);
     if (!redis_persistence_has_aof(config) && rdb.sum != 0)
         add_option(&argv, "--appendonly", "no");
-    if (redis_persistence_has_aof(config))
+    if (redis_persistence_has_old_aof(config))
         add_option(&argv, "--" REDIS_SERVE_STALE, "yes");
     if (config->values[REDIS_SET_BACKLOG][0] == '\0')
         add_backlog(&argv, redis_config_maxmemory(config));

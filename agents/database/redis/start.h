@@ -9,8 +9,9 @@
  *   redis_observe_server enables it once the data are loaded.
  *
  *   A replica with replica-serve-stale-data no skips the scripts in an AOF that Redis 6 or earlier wrote.
- *   So the server loads an AOF with "yes", and redis_observe_server then sets the configured value. If the
- *   server turns out to be empty, it sets "no", so that reads get MASTERDOWN until the server has data.
+ *   So the server loads such an AOF with "yes", and redis_observe_server then sets the configured value. Newer
+ *   versions log a script's effects, so the configured value applies to their files from the start. If the
+ *   server turns out to be empty, redis_observe_server sets "no", so that reads get MASTERDOWN until the server has data.
  *
  *   If the files have an error, the server starts with the last accepted ones (accepted.h).
  *   If the server ends during the start, the reason names the setting (refusal.h).

@@ -267,17 +267,31 @@ uint64_t redis_persistence_trim_aof(const struct redis_config *config)
 }
 
 /* Redis 6 wrote a single file, which newer versions convert. */
+static bool has_single_aof(const struct redis_config *config)
+{
+    char path[LONG_PATH_BYTES];
+
+    snprintf(path, sizeof path, "%s/%s", config->values[REDIS_SET_DIR],
+             config->values[REDIS_SET_APPENDFILENAME]);
+    return access(path, F_OK) == 0;
+}
+
+/* The conversion moves that file into the AOF's directory, and keeps its name. */
+bool redis_persistence_has_old_aof(const struct redis_config *config)
+{
+    char path[LONG_PATH_BYTES];
+
+    aof_path(config, "", config->values[REDIS_SET_APPENDFILENAME], "", path);
+    return access(path, F_OK) == 0 || has_single_aof(config);
+}
+
 bool redis_persistence_has_aof(const struct redis_config *config)
 {
     char path[LONG_PATH_BYTES];
 
     aof_path(config, "", config->values[REDIS_SET_APPENDFILENAME], ".manifest",
              path);
-    if (access(path, F_OK) == 0)
-        return true;
-    snprintf(path, sizeof path, "%s/%s", config->values[REDIS_SET_DIR],
-             config->values[REDIS_SET_APPENDFILENAME]);
-    return access(path, F_OK) == 0;
+    return access(path, F_OK) == 0 || has_single_aof(config);
 }
 
 bool redis_persistence_has_temp_aof(const struct redis_config *config)

@@ -53,6 +53,9 @@ uint64_t redis_persistence_trim_aof(const struct redis_config *config);
 /* Whether there is an AOF that the server would load. */
 bool redis_persistence_has_aof(const struct redis_config *config);
 
+/* Whether Redis 6 or earlier wrote a part of it. The next rewrite replaces that part. */
+bool redis_persistence_has_old_aof(const struct redis_config *config);
+
 /* Whether the server is writing a new AOF, which a restart would ignore. */
 bool redis_persistence_has_temp_aof(const struct redis_config *config);
 
