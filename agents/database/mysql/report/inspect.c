@@ -221,26 +221,24 @@ static bool check_passwords(const struct check *check)
 
 /* --- replication --- */
 
+#define ANONYMOUS "mysql.user WHERE user='' AND host NOT IN ('', 'localhost')"
+
 /* The installer makes one for its own host. The server prefers it to the standbys' accounts, whose hosts are
  * patterns. An account for that host is no way out: it would also be preferred to a lock (lockout.h). */
 static bool check_anonymous(const struct check *check)
 {
-    const struct nodes *links = &check->session->database->links;
     struct buf hosts = {0};
-    char list[MYSQL_HOSTS_BYTES];
 
-    for (size_t i = 0; i < links->count; i++) {
-        mysql_hosts_list(check->session->ocf, links->list[i].address, list);
-        buf_printf(&hosts, "%s,%s,%s,", list, links->list[i].address,
-                   links->list[i].name);
-    }
+    /* The server compares the name that a client's address resolves to, which need not be the node's name.
+     * The name server is asked only if there is such an account. */
+    if (!mysql_conn_exec(check->conn, "SELECT COUNT(*) AS named FROM " ANONYMOUS
+                                      " AND NOT @@skip_name_resolve"))
+        return false;
+    mysql_hosts_list_all(check->session->database,
+                         mysql_conn_number(check->conn, "named") > 0, &hosts);
     const bool known = mysql_conn_exec(
         check->conn,
-        "SELECT host FROM mysql.user, (SELECT LOWER(%s) AS list) nodes WHERE "
-        "user='' AND host<>'' AND (NOT @@skip_name_resolve OR host NOT RLIKE "
-        "'^[^:]*[a-z][^:]*$') AND (LOCATE(CONCAT(',', host, '.'), CONCAT(',', "
-        "list)) OR FIND_IN_SET(host, list) OR "
-        "FIND_IN_SET(SUBSTRING_INDEX(host, '.', 1), list))",
+        "SELECT host FROM " ANONYMOUS " AND FIND_IN_SET(host, LOWER(%s))",
         mysql_conn_quote(check->conn, buf_text(&hosts)));
 
     buf_free(&hosts);

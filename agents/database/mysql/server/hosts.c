@@ -64,6 +64,28 @@ bool mysql_hosts_list(const struct ocf *ocf, const char *address,
     return false;
 }
 
+void mysql_hosts_list_all(const struct database *database, bool named,
+                          struct buf *hosts)
+{
+    const uint64_t until_ms = ocf_now_ms() + RESOLVE_MS;
+
+    for (size_t i = 0; i < database->links.count; i++) {
+        char list[MYSQL_HOSTS_BYTES], name[RESOLVER_LIST_BYTES], *rest = list;
+
+        if (!mysql_hosts_list(database->ocf, database->links.list[i].address,
+                              list))
+            continue;
+        buf_printf(hosts, "%s,", list);
+        while (named && rest != NULL) {
+            const struct resolver_query query =
+                resolver_ask_name(strsep(&rest, ","));
+
+            if (resolver_collect(&query, until_ms, name))
+                buf_printf(hosts, "%s,", name);
+        }
+    }
+}
+
 bool mysql_hosts_sources(const struct ocf *ocf, const char *address,
                          char sources[MYSQL_HOSTS_BYTES])
 {

@@ -27,6 +27,11 @@ bool mysql_hosts_retry_is_due(const struct database *database);
 bool mysql_hosts_list(const struct ocf *ocf, const char *address,
                       char list[MYSQL_HOSTS_BYTES]);
 
+/* Appends the addresses of all nodes, each with a comma after it. If `named`, also the names by which
+ * a server on this node knows them, as far as they resolve within two seconds. */
+void mysql_hosts_list_all(const struct database *database, bool named,
+                          struct buf *hosts);
+
 /* The addresses from which this node connects to that host, as such a list. Takes at most two
  * seconds. False if the host has no known address, or there is no route to it. */
 bool mysql_hosts_sources(const struct ocf *ocf, const char *address,
