@@ -78,6 +78,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/runtime/incident.c agents/database/runtime/incident.h \
 	agents/database/copy/copy_job.c agents/database/copy/copy_job.h \
 	agents/database/server/last_error.c agents/database/server/last_error.h \
+	agents/database/server/last_good.c agents/database/server/last_good.h \
 	agents/database/copy/old_data.c agents/database/copy/old_data.h \
 	agents/database/order/order_task.c agents/database/order/order_task.h \
 	agents/database/runtime/setback.c agents/database/runtime/setback.h \

@@ -20,7 +20,9 @@
 #include "agents/database/mysql/server/paths.h"
 #include "agents/database/mysql/server/user.h"
 #include "agents/database/report/inspection.h"
+#include "agents/database/runtime/run_dir.h"
 #include "agents/database/server/last_error.h"
+#include "agents/database/server/last_good.h"
 
 enum { KEPT_BYTES = 1 << 20, WHY_BYTES = PRECONDITION_TEXT_BYTES };
 
@@ -41,26 +43,28 @@ static const char VERDICT[] = "options-verdict", TRIED[] = "options-tried",
 /* The present files, and the kept one. */
 struct options {
     const struct ocf *ocf;
+    const struct mysql_session *session; /* only for a rehearsal */
     struct mysql_option_files files;
     struct buf text;  /* the files, as they would be kept */
     const char *kept; /* "": there is none */
     char datadir[MYSQL_PATH_BYTES];
+    char why[WHY_BYTES]; /* the error in the files; or "" */
+    bool replaces_kept;  /* if they are accepted */
 };
 
 /* --- reading --- */
 
-static bool read_kept(struct options *options, const char *datadir)
+static bool read_kept(struct options *options)
 {
     static char kept[KEPT_BYTES];
     const struct ocf *ocf = options->ocf;
-    const struct smallfile_dir data = mysql_user_dir(ocf, datadir);
+    const struct smallfile_dir data = mysql_user_dir(ocf, options->datadir);
     struct buf *text = &options->text;
 
-    snprintf(options->datadir, sizeof options->datadir, "%s", datadir);
     buf_reset(text);
-    buf_printf(text,
-               "# The last options that worked for %s, config=%s, datadir=%s\n",
-               ocf_instance(ocf), ocf_text(ocf, MYSQL_CONFIG), datadir);
+    buf_printf(
+        text, "# The last options that worked for %s, config=%s, datadir=%s\n",
+        ocf_instance(ocf), ocf_text(ocf, MYSQL_CONFIG), options->datadir);
     smallfile_read(&data, KEPT, kept, sizeof kept);
     options->kept = strncmp(kept, buf_text(text), text->len) == 0 ? kept : "";
     for (size_t i = 0; i < options->files.lines.count; i++)
@@ -84,8 +88,8 @@ static void find_kept(struct options *options)
 
     if (ocf_given(ocf, MYSQL_DATADIR) ||
         (*config->error == '\0' && !config->partial)) {
-        mysql_paths_find_datadir(ocf, datadir);
-        read_kept(options, datadir);
+        mysql_paths_find_datadir(ocf, options->datadir);
+        read_kept(options);
         return;
     }
     for (size_t i = 0; i < lines->count; i++) {
@@ -102,10 +106,10 @@ static void find_kept(struct options *options)
         snprintf(datadir, sizeof datadir, "%s", value);
     }
     if (*datadir != '\0')
-        read_kept(options, datadir);
-    else if (*config->place != '\0' ||
-             mysql_paths_has(ocf, MYSQL_IN_RUN, "datadir"))
-        read_kept(options, mysql_paths_datadir(ocf));
+        memcpy(options->datadir, datadir, sizeof datadir);
+    if (*datadir != '\0' || *config->place != '\0' ||
+        mysql_paths_has(ocf, MYSQL_IN_RUN, "datadir"))
+        read_kept(options);
 }
 
 static void begin(struct options *options, const struct ocf *ocf)
@@ -129,16 +133,15 @@ static bool have_changed(struct options *options)
            strcmp(options->kept, buf_text(&options->text)) != 0;
 }
 
-/* False and "" unless the note is about the present files. */
-static bool read_note(const struct options *options, const char *name,
-                      char why[WHY_BYTES])
+/* Sets `why` from a note. False and "" unless that is about the present files. */
+static bool read_note(struct options *options, const char *name)
 {
     char text[WHY_BYTES], *rest = text;
     const bool current =
         mysql_paths_read(options->ocf, MYSQL_IN_RUN, name, text, sizeof text) &&
         strtoull(text, &rest, 16) == options->files.stamp && *rest == ' ';
 
-    snprintf(why, WHY_BYTES, "%s", current ? rest + 1 : "");
+    snprintf(options->why, WHY_BYTES, "%s", current ? rest + 1 : "");
     return current;
 }
 
@@ -180,14 +183,13 @@ static bool quotes(const char *error, const char *word)
 }
 
 /* Names the line that `error` quotes, or else the first new one. */
-static void blame(const struct options *options, const char *error,
-                  const char *what, char why[WHY_BYTES])
+static void blame(struct options *options, const char *error, const char *what)
 {
     const struct mysql_option_files *files = &options->files;
     char name[MYSQL_CONFIG_NAME_BYTES], value[MYSQL_CONFIG_NAME_BYTES];
     int best = 0;
 
-    snprintf(why, WHY_BYTES,
+    snprintf(options->why, WHY_BYTES,
              "the option files: the server does not start with them");
     for (size_t i = 0; i < files->lines.count; i++) {
         const char *line = files->lines.words[i];
@@ -201,8 +203,8 @@ static void blame(const struct options *options, const char *error,
         if (*name == '\0' || score <= best)
             continue;
         best = score;
-        snprintf(why, WHY_BYTES, "%.200s: %.64s %.100s", files->places.words[i],
-                 name,
+        snprintf(options->why, WHY_BYTES, "%.200s: %.64s %.100s",
+                 files->places.words[i], name,
                  score > 1 ? what
                            : "is the first change, and the server does not "
                              "start: see its log");
@@ -213,7 +215,7 @@ static void blame(const struct options *options, const char *error,
  * Finds the errors that show without a rehearsal run of the server. Leaves `why` as
  * it is if there are none.
  */
-static void judge_text(const struct options *options, char why[WHY_BYTES])
+static void judge_text(struct options *options)
 {
     const struct mysql_config *config =
         mysql_config_read(options->ocf, MYSQL_CONFIG_ASK_MS);
@@ -223,10 +225,10 @@ static void judge_text(const struct options *options, char why[WHY_BYTES])
     if (!config->answered)
         return;
     if (*config->place != '\0') {
-        snprintf(why, WHY_BYTES, "%s: the server cannot parse it",
+        snprintf(options->why, WHY_BYTES, "%s: the server cannot parse it",
                  config->place);
     } else if (*config->error != '\0' || config->partial) {
-        snprintf(why, WHY_BYTES,
+        snprintf(options->why, WHY_BYTES,
                  "%.200s: the server cannot read all files and directories",
                  ocf_given(options->ocf, MYSQL_CONFIG)
                      ? ocf_text(options->ocf, MYSQL_CONFIG)
@@ -235,7 +237,7 @@ static void judge_text(const struct options *options, char why[WHY_BYTES])
                NULL) {
         snprintf(error, sizeof error, "'%s'", refusal->name);
         snprintf(what, sizeof what, "is not allowed, because %s", refusal->why);
-        blame(options, error, what, why);
+        blame(options, error, what);
     }
 }
 
@@ -257,9 +259,9 @@ static bool is_of_plugin(const struct argv *plugins, const char *name)
  * server does not know which plugins are installed, and would reject their
  * options. These get the prefix loose, with which it ignores an unknown option.
  */
-static bool write_rehearsal(const struct options *options,
-                            struct mysql_conn *conn, const char *file)
+static bool write_rehearsal(const struct options *options, const char *file)
 {
+    struct mysql_conn *conn = options->session->conn;
     char name[MYSQL_CONFIG_NAME_BYTES];
     struct argv plugins = {0};
     struct buf text = {0};
@@ -285,24 +287,22 @@ static bool write_rehearsal(const struct options *options,
 }
 
 /* False: there is no result. */
-static bool judge_by_rehearsal(const struct options *options,
-                               const struct mysql_session *session,
-                               char why[WHY_BYTES])
+static bool judge_by_rehearsal(struct options *options)
 {
-    const bool mysql = !mysql_conn_is_mariadb(session->conn);
+    const bool mysql = !mysql_conn_is_mariadb(options->session->conn);
     char path[MYSQL_PATH_BYTES], error[LAUNCH_LINE_MAX];
     struct argv overrides = {0};
     int rc;
 
-    if (!write_rehearsal(options, session->conn, REHEARSAL))
+    if (!write_rehearsal(options, REHEARSAL))
         return false;
     mysql_paths_file(options->ocf, MYSQL_IN_RUN, REHEARSAL, path);
     if (mysql)
-        mysql_overrides_add(session->database, true, &overrides);
+        mysql_overrides_add(options->session->database, true, &overrides);
     rc = mysql_config_validate(options->ocf, mysql, path, &overrides, error);
     argv_free(&overrides);
     if (rc == EINVAL)
-        blame(options, error, REJECTED, why);
+        blame(options, error, REJECTED);
     return rc == 0 || rc == EINVAL;
 }
 
@@ -311,15 +311,16 @@ static bool judge_by_rehearsal(const struct options *options,
  * from it. Otherwise the agent has missed a file, and a start with the copy
  * would have other settings. False: try again.
  */
-static bool keep(struct options *options)
+static bool keep(void *files)
 {
+    struct options *options = files;
     const struct ocf *ocf = options->ocf;
     const struct smallfile_dir data = mysql_paths_data(ocf);
     const char *text = buf_text(&options->text);
     char path[MYSQL_PATH_BYTES];
     int rc;
 
-    if (strcmp(options->kept, text) == 0)
+    if (!options->replaces_kept || strcmp(options->kept, text) == 0)
         return true;
     mysql_paths_file(ocf, MYSQL_IN_RUN, REHEARSAL, path);
     if (mysql_paths_share(ocf, REHEARSAL, text) != 0)
@@ -327,35 +328,47 @@ static bool keep(struct options *options)
     rc = options->text.len < KEPT_BYTES ? mysql_config_compare(ocf, path)
                                         : EINVAL;
     if (rc != EINVAL)
-        return rc == 0 && smallfile_write(&data, KEPT, text) == 0;
+        return rc == 0 && last_good_store(&data, KEPT, text) == 0;
     ocf_log(ocf, LOG_WARNING,
             "the server reads option files that the agent does not find, so an "
             "error in them will prevent its start: set the parameter config");
     return smallfile_remove(&data, KEPT) == 0;
 }
 
-/* False: there is no result. */
-static bool judge(struct options *options, const struct mysql_session *session,
-                  char why[WHY_BYTES])
+static enum last_good rehearse(void *files)
 {
-    const struct ocf *ocf = options->ocf;
-    const bool started = read_note(options, TRIED, why);
-    const bool known = read_kept(options, mysql_paths_datadir(ocf));
+    struct options *options = files;
+    const bool started = read_note(options, TRIED);
 
-    if (!mysql_config_read(ocf, INSPECTION_WAIT_MS)->answered)
-        return false;
-    judge_text(options, why);
-    if (*why == '\0' && !started && !judge_by_rehearsal(options, session, why))
-        return false;
     /*
      * Files with which the server has not started yet are normally not kept. If
      * there is no kept file, as after an earlier version of the agent, they are
      * kept all the same.
      */
-    if (*why != '\0' || (known && !started) || keep(options))
-        write_note(options, VERDICT, why);
-    mysql_paths_remove(ocf, MYSQL_IN_RUN, REHEARSAL);
-    return true;
+    options->replaces_kept = !read_kept(options) || started;
+    if (!mysql_config_read(options->ocf, INSPECTION_WAIT_MS)->answered)
+        return LAST_GOOD_UNDECIDED;
+    judge_text(options);
+    if (*options->why == '\0' && !started && !judge_by_rehearsal(options))
+        return LAST_GOOD_UNDECIDED;
+    return *options->why == '\0' ? LAST_GOOD_ACCEPTED : LAST_GOOD_REJECTED;
+}
+
+static bool recall(void *files, enum last_good *verdict)
+{
+    struct options *options = files;
+    const bool known = read_note(options, VERDICT);
+
+    *verdict = *options->why == '\0' ? LAST_GOOD_ACCEPTED : LAST_GOOD_REJECTED;
+    return known;
+}
+
+static void remember(void *files, enum last_good verdict)
+{
+    const struct options *options = files;
+
+    if (verdict != LAST_GOOD_UNDECIDED)
+        write_note(options, VERDICT, options->why);
 }
 
 /*
@@ -363,8 +376,7 @@ static bool judge(struct options *options, const struct mysql_session *session,
  * next start needs them. A missing one counts only if the server confirms that
  * the line applies to it.
  */
-static void judge_named_files(const struct options *options,
-                              char why[WHY_BYTES])
+static void judge_named_files(struct options *options)
 {
     const struct smallfile_dir data =
         mysql_user_dir(options->ocf, options->datadir);
@@ -385,7 +397,7 @@ static void judge_named_files(const struct options *options,
                      ->answered &&
                  mysql_paths_option(options->ocf, name, applied) &&
                  strcmp(applied, path) == 0)
-            snprintf(why, WHY_BYTES,
+            snprintf(options->why, WHY_BYTES,
                      "%.200s: the server cannot read its %.40s: %.80s",
                      files->places.words[i], name, strerror(error));
     }
@@ -423,9 +435,7 @@ static bool add_as_lines(const char *text, struct argv *lines)
  * rehearsal's command line. If the parameter config or binary has changed too, they
  * may be meant for that one, and are not tried. False: there is no result.
  */
-static bool judge_pending(struct options *options,
-                          const struct mysql_session *session,
-                          char why[WHY_BYTES])
+static bool judge_pending(struct options *options)
 {
     static const char PLACE[] = "the parameter additional_parameters";
     const char *next = started_next("additional_parameters");
@@ -434,35 +444,35 @@ static bool judge_pending(struct options *options,
     if (next == NULL || started_next("config") != NULL ||
         started_next("binary") != NULL)
         return true;
-    read_kept(options, mysql_paths_datadir(options->ocf));
+    read_kept(options);
     options->kept = buf_text(&options->text);
     if (!add_as_lines(next, &files->lines)) {
-        snprintf(why, WHY_BYTES, "%s: an option lacks its -- or a quote",
-                 PLACE);
+        snprintf(options->why, WHY_BYTES,
+                 "%s: an option lacks its -- or a quote", PLACE);
         return true;
     }
     while (files->places.count < files->lines.count)
         argv_add(&files->places, "%s", PLACE);
-    const bool judged = judge_by_rehearsal(options, session, why);
+    const bool judged = judge_by_rehearsal(options);
 
     /*
      * Only an error in the parameter counts here. The files are judged
      * separately.
      */
-    if (strstr(why, PLACE) == NULL || strstr(why, REJECTED) == NULL)
-        *why = '\0';
-    mysql_paths_remove(options->ocf, MYSQL_IN_RUN, REHEARSAL);
+    if (strstr(options->why, PLACE) == NULL ||
+        strstr(options->why, REJECTED) == NULL)
+        *options->why = '\0';
     return judged;
 }
 
 bool mysql_accepted_write_rehearsal(const struct mysql_session *session,
                                     const char *main_file, const char *name)
 {
-    struct options options = {.ocf = session->ocf};
+    struct options options = {.ocf = session->ocf, .session = session};
 
     mysql_option_files_read_with(session->ocf, main_file, &options.files);
     add_as_lines(ocf_text(session->ocf, MYSQL_OPTIONS), &options.files.lines);
-    const bool written = write_rehearsal(&options, session->conn, name);
+    const bool written = write_rehearsal(&options, name);
 
     end(&options);
     return written;
@@ -471,14 +481,13 @@ bool mysql_accepted_write_rehearsal(const struct mysql_session *session,
 bool mysql_accepted_is_in_use(const struct ocf *ocf, struct buf *why)
 {
     struct options options;
-    char text[WHY_BYTES];
 
     if (!mysql_paths_has(ocf, MYSQL_IN_RUN, IN_USE))
         return false;
     begin(&options, ocf);
-    if (!read_note(&options, FAILURE, text) || *text == '\0')
-        read_note(&options, VERDICT, text);
-    buf_printf(why, "%s", *text != '\0' ? text : "see its log");
+    if (!read_note(&options, FAILURE) || *options.why == '\0')
+        read_note(&options, VERDICT);
+    buf_printf(why, "%s", *options.why != '\0' ? options.why : "see its log");
     end(&options);
     return true;
 }
@@ -486,30 +495,27 @@ bool mysql_accepted_is_in_use(const struct ocf *ocf, struct buf *why)
 bool mysql_accepted_inspect(const struct mysql_session *session,
                             struct inspection *inspection)
 {
+    static const struct last_good_calls calls = {recall, remember, rehearse,
+                                                 NULL, keep};
     struct options options;
-    char why[WHY_BYTES];
     bool judged;
 
     begin(&options, session->ocf);
-    judged = read_note(&options, VERDICT, why) || judge(&options, session, why);
-    if (judged && *why == '\0')
-        judge_named_files(&options, why);
-    if (judged && *why == '\0')
-        judged = judge_pending(&options, session, why);
-    if (*why != '\0')
-        inspection_fail(inspection, PRECONDITION_CONFIGURATION, "%s", why);
+    options.session = session;
+    judged = last_good_judge(&calls, &options, true) != LAST_GOOD_UNDECIDED;
+    if (judged && *options.why == '\0')
+        judge_named_files(&options);
+    if (judged && *options.why == '\0')
+        judged = judge_pending(&options);
+    if (*options.why != '\0')
+        inspection_fail(inspection, PRECONDITION_CONFIGURATION, "%s",
+                        options.why);
+    mysql_paths_remove(session->ocf, MYSQL_IN_RUN, REHEARSAL);
     end(&options);
     return judged;
 }
 
 /* --- starting --- */
-
-static bool were_tried(struct options *options)
-{
-    char nothing[WHY_BYTES];
-
-    return have_changed(options) && read_note(options, TRIED, nothing);
-}
 
 static void select_files(const struct ocf *ocf)
 {
@@ -526,43 +532,40 @@ static void select_files(const struct ocf *ocf)
 static void make_run_directories(const struct ocf *ocf)
 {
     const mode_t mask = umask(022);
-    char path[PROGRAM_PATH_MAX];
 
-    program_dir(ocf, path);
     mkdir(paths_run_dir(), 0755);
-    mkdir(path, 0755);
+    mkdir(run_dir_of(ocf)->path, 0755);
     umask(mask);
 }
 
 void mysql_accepted_choose(const struct ocf *ocf, bool failed)
 {
-    char why[WHY_BYTES] = "", error[LAST_ERROR_BYTES] = "",
-         output[MYSQL_PATH_BYTES];
+    char error[LAST_ERROR_BYTES] = "", output[MYSQL_PATH_BYTES];
     struct options options;
 
     begin(&options, ocf);
     find_kept(&options);
     /* After a failure with the kept file, the present ones get another chance. */
     if (!failed)
-        read_note(&options, VERDICT, why);
+        read_note(&options, VERDICT);
     /* A server that was stopped during its recovery has left no output. */
     if (failed && mysql_paths_has(ocf, MYSQL_IN_RUN, "output") &&
-        were_tried(&options)) {
+        have_changed(&options) && read_note(&options, TRIED)) {
         mysql_paths_file(ocf, MYSQL_IN_RUN, "output", output);
         mysql_error_log_last(ocf, output, error);
-        blame(&options, error, REJECTED, why);
+        blame(&options, error, REJECTED);
         write_note(&options, FAILURE, error);
     }
     if (have_changed(&options))
-        judge_named_files(&options, why);
-    judge_text(&options, why);
+        judge_named_files(&options);
+    judge_text(&options);
     mysql_paths_remove(ocf, MYSQL_IN_RUN, IN_USE);
     mysql_paths_remove(ocf, MYSQL_IN_RUN, TRIED);
-    if (*why != '\0' && *options.kept != '\0') {
+    if (*options.why != '\0' && *options.kept != '\0') {
         ocf_log(ocf, LOG_WARNING,
-                "%s. Starting with the last options that worked", why);
+                "%s. Starting with the last options that worked", options.why);
         make_run_directories(ocf);
-        write_note(&options, VERDICT, why);
+        write_note(&options, VERDICT, options.why);
         mysql_paths_share(ocf, IN_USE, options.kept);
     }
     select_files(ocf);
@@ -575,8 +578,8 @@ bool mysql_accepted_can_help(const struct ocf *ocf)
     bool helps;
 
     begin(&options, ocf);
-    helps =
-        read_kept(&options, mysql_paths_datadir(ocf)) && were_tried(&options);
+    helps = read_kept(&options) && have_changed(&options) &&
+            read_note(&options, TRIED);
     end(&options);
     return helps;
 }
@@ -597,12 +600,11 @@ void mysql_accepted_launch(const struct ocf *ocf)
 static bool is_needed(const struct ocf *ocf)
 {
     struct options options;
-    char why[WHY_BYTES];
     bool invalid;
 
     begin(&options, ocf);
-    invalid = read_note(&options, VERDICT, why) && *why != '\0' &&
-              read_kept(&options, mysql_paths_datadir(ocf));
+    invalid = read_note(&options, VERDICT) && *options.why != '\0' &&
+              read_kept(&options);
     end(&options);
     return invalid;
 }

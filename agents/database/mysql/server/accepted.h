@@ -1,10 +1,8 @@
-/* accepted: the last option files that worked, for a start while the present ones do not.
+/* accepted: MariaDB's and MySQL's part of last_good.h, the last option files that worked.
  *
  * WHAT
- *   A monitor judges the files once after each change of them or of the server's program.
- *   If the server has started with them, it keeps them as one file in the data directory. A start
- *   uses that file in place of ones that were judged to be invalid, or with which the server has
- *   just failed.
+ *   The fingerprint covers the server's program too. The files are kept as one file, once the server
+ *   has started with them. A start also uses that in place of files with which the server has just failed.
  *
  *   A setting that breaks replication, such as binlog_do_db, makes the files invalid.
  *

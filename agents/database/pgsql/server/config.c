@@ -13,6 +13,7 @@
 #include "agents/common/started.h"
 #include "agents/database/pgsql/server/param.h"
 #include "agents/database/pgsql/server/script.h"
+#include "agents/database/server/last_good.h"
 
 #define RELOAD_FILE PGSQL_PATHS_ACCEPTED "/reload.conf"
 #define REJECTED_FILE PGSQL_PATHS_AUTO_CONF ".rejected"
@@ -61,19 +62,15 @@ static bool read_settings(const struct pgsql_paths *paths,
 static bool save(const struct pgsql_paths *paths, const char *name,
                  struct buf *text)
 {
-    static char before[FILE_BYTES];
     char directory[2 * PGSQL_PATHS_BYTES];
     struct as_user user;
 
-    smallfile_read(&paths->dir, name, before, sizeof before);
-    if (strcmp(before, buf_text(text)) == 0)
-        return true;
     snprintf(directory, sizeof directory, "%s/" PGSQL_PATHS_ACCEPTED,
              paths->data);
     if (as_user_begin(&user, paths->dir.uid, AS_USER_GROUP) == 0)
         mkdir(directory, 0700);
     as_user_end(&user);
-    return smallfile_write(&paths->dir, name, buf_text(text)) == 0;
+    return last_good_store(&paths->dir, name, buf_text(text)) == 0;
 }
 
 /* --- the generated file --- */
@@ -122,21 +119,53 @@ static bool redirect(const struct pgsql_paths *paths, bool falls_back)
     return good;
 }
 
-/* --- reloading --- */
+/* --- judging --- */
 
-static bool run_check(const struct pgsql_paths *paths, uint64_t until_ms,
-                      struct launch *launch)
+struct files {
+    const struct pgsql_paths *paths;
+    uint64_t until_ms;
+    const char *next;     /* a pending start_opt to judge instead; or NULL */
+    struct buf *settings; /* those of the running server; or NULL */
+    struct launch launch; /* its line has the error */
+};
+
+/* The script's `check` also takes the fingerprint, and remembers the verdict. */
+static enum last_good rehearse(void *context)
 {
+    struct files *files = context;
+    const struct pgsql_paths *paths = files->paths;
+    const char *next = files->next;
+    struct launch *launch = &files->launch;
+    enum last_good verdict = LAST_GOOD_UNDECIDED;
     struct argv argv = {0};
-    bool started;
 
-    ARGV_ADD(&argv, paths_libexec("hotwarm-postgresql"), "check", paths->bin,
-             paths->data, paths->config);
-    started = argv_add_text(&argv, ocf_text(paths->ocf, PGSQL_START_OPT)) &&
-              launch_start_as(launch, argv.words, paths->dir.uid, -1) == 0;
+    ARGV_ADD(&argv, paths_libexec("hotwarm-postgresql"),
+             next != NULL ? "try_edited" : "check", paths->bin, paths->data,
+             paths->config);
+    if (next != NULL)
+        ARGV_ADD(&argv, paths->config);
+    if (!argv_add_text(&argv, next != NULL
+                                  ? next
+                                  : ocf_text(paths->ocf, PGSQL_START_OPT))) {
+        snprintf(launch->line, sizeof launch->line, "its quoting is invalid");
+        verdict = next != NULL ? LAST_GOOD_REJECTED : LAST_GOOD_UNDECIDED;
+    } else if (launch_start_as(launch, argv.words, paths->dir.uid, -1) == 0 &&
+               launch_finish(launch, files->until_ms) && launch->status <= 1) {
+        verdict = launch->status == 0 ? LAST_GOOD_ACCEPTED : LAST_GOOD_REJECTED;
+    }
     argv_free(&argv);
-    return started && launch_finish(launch, until_ms) && launch->status <= 1;
+    return verdict;
 }
+
+static bool keep(void *context)
+{
+    const struct files *files = context;
+
+    return files->settings != NULL &&
+           save(files->paths, PGSQL_PATHS_SETTINGS, files->settings);
+}
+
+/* --- reloading --- */
 
 static bool would_change_libraries(struct pgsql_conn *conn)
 {
@@ -157,11 +186,11 @@ static bool would_refuse_clients(const struct pgsql_paths *paths,
                                  struct pgsql_conn *conn)
 {
     char text[4 * PGSQL_PATHS_BYTES];
-    struct launch launch;
 
     if (would_change_libraries(conn))
-        return !run_check(paths, ocf_now_ms() + CHECK_MS, &launch) ||
-               launch.status != 0;
+        return rehearse(&(struct files){.paths = paths,
+                                        .until_ms = ocf_now_ms() + CHECK_MS}) !=
+               LAST_GOOD_ACCEPTED;
     smallfile_read(&paths->dir, PGSQL_PATHS_ACCEPTED "/verdict", text,
                    sizeof text);
     return strstr(text, ": session_preload_libraries: ") != NULL ||
@@ -307,34 +336,23 @@ static void report_rejected(const struct pgsql_paths *paths,
  * config has changed too, the options may be meant for that other file, so they
  * are not tried. False: there is no result.
  */
-static bool try_next_options(const struct pgsql_paths *paths, uint64_t until_ms,
-                             struct inspection *inspection)
+static bool try_next_options(struct files *files, struct inspection *inspection)
 {
-    const char *next = started_next("start_opt"), *error = NULL;
-    const size_t len = strlen(paths->config);
-    struct argv argv = {0};
-    struct launch launch;
-    bool known = true;
+    const char *config = files->paths->config, *error = files->launch.line;
 
-    if (next == NULL || started_next("config") != NULL)
+    files->next = started_next("start_opt");
+    if (files->next == NULL || started_next("config") != NULL)
         return true;
-    ARGV_ADD(&argv, paths_libexec("hotwarm-postgresql"), "try_edited",
-             paths->bin, paths->data, paths->config, paths->config);
-    if (!argv_add_text(&argv, next))
-        error = "its quoting is invalid";
-    else if (launch_start_as(&launch, argv.words, paths->dir.uid, -1) != 0 ||
-             !launch_finish(&launch, until_ms) || launch.status > 1)
-        known = false;
-    else if (launch.status != 0)
-        error = launch.line;
-    argv_free(&argv);
-    if (error != NULL && strncmp(error, paths->config, len) == 0 &&
+    const enum last_good verdict = rehearse(files);
+
+    if (verdict != LAST_GOOD_REJECTED)
+        return verdict == LAST_GOOD_ACCEPTED;
+    if (strncmp(error, config, strlen(config)) == 0 &&
         strstr(error, ": ") != NULL)
         error = strstr(error, ": ") + 2;
-    if (error != NULL)
-        inspection_fail(inspection, PRECONDITION_CONFIGURATION,
-                        "the parameter start_opt: %s", error);
-    return known;
+    inspection_fail(inspection, PRECONDITION_CONFIGURATION,
+                    "the parameter start_opt: %s", error);
+    return true;
 }
 
 /*
@@ -345,22 +363,27 @@ bool pgsql_config_inspect(const struct pgsql_paths *paths,
                           struct pgsql_conn *conn, uint64_t until_ms,
                           struct inspection *inspection)
 {
+    static const struct last_good_calls calls = {.rehearse = rehearse,
+                                                 .keep = keep};
+    struct files files = {.paths = paths, .until_ms = until_ms};
     struct buf text = {0};
-    struct launch launch;
-    const bool read = conn != NULL && read_settings(paths, conn, &text),
-               checked = run_check(paths, until_ms, &launch);
 
-    if (read && checked &&
-        (launch.status == 0 || !pgsql_paths_has_accepted(paths)))
-        save(paths, PGSQL_PATHS_SETTINGS, &text);
+    if (conn != NULL && read_settings(paths, conn, &text))
+        files.settings = &text;
+    const enum last_good verdict = last_good_judge(&calls, &files, true);
+
+    /* The server runs with these settings, so they are better than none. */
+    if (verdict == LAST_GOOD_REJECTED && !pgsql_paths_has_accepted(paths))
+        keep(&files);
     buf_free(&text);
-    if (!checked ||
-        (launch.status == 0 && !try_next_options(paths, until_ms, inspection)))
+    if (verdict == LAST_GOOD_UNDECIDED ||
+        (verdict == LAST_GOOD_ACCEPTED &&
+         !try_next_options(&files, inspection)))
         return false;
     inspection_checked(inspection, PRECONDITION_CONFIGURATION);
-    if (launch.status != 0)
+    if (verdict == LAST_GOOD_REJECTED)
         inspection_fail(inspection, PRECONDITION_CONFIGURATION, "%s",
-                        launch.line);
+                        files.launch.line);
     report_rejected(paths, inspection);
     return true;
 }

@@ -1,4 +1,4 @@
-/* config: keeps a server working while its configuration files have an error.
+/* config: PostgreSQL's part of last_good.h, which keeps a server working while its files have an error.
  *
  * WHAT
  *   After a syntax error or an unknown name, PostgreSQL ignores a whole reload, and with it the

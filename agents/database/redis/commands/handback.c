@@ -95,7 +95,7 @@ static int check(void *context, struct handback *handback)
     (void)handback;
     if (append(redis, NULL, NULL) != 0)
         return 1;
-    return redis_accepted_judge(redis->ocf, false, fault) == REDIS_REJECTED
+    return redis_accepted_judge(redis->ocf, false, fault) == LAST_GOOD_REJECTED
                ? OCF_FAIL(redis->ocf, 1, "%s", fault)
                : 0;
 }

@@ -78,12 +78,12 @@ static bool check_files(struct redis_session *redis,
 
     if (redis_paths_dir_error(&redis->config) != 0)
         return true;
-    const enum redis_verdict verdict =
+    const enum last_good verdict =
         redis_accepted_judge(redis->ocf, true, fault);
 
-    if (verdict == REDIS_REJECTED)
+    if (verdict == LAST_GOOD_REJECTED)
         inspection_fail(inspection, PRECONDITION_CONFIGURATION, "%s", fault);
-    return verdict != REDIS_UNDECIDED;
+    return verdict != LAST_GOOD_UNDECIDED;
 }
 
 static bool check_copy(struct redis_session *redis,

@@ -15,7 +15,6 @@
 #include "agents/database/redis/server/paths.h"
 #include "agents/database/runtime/budget.h"
 #include "agents/database/runtime/run_dir.h"
-#include "lib/mem.h"
 #include "lib/textfile.h"
 
 enum {
@@ -50,19 +49,6 @@ static bool find_copy(const struct ocf *ocf, const char *name,
         name);
 }
 
-static int update(const struct smallfile_dir *dir, const char *name,
-                  const char *text)
-{
-    const size_t size = strlen(text) + 2;
-    char *old = mem_calloc(1, size);
-    const bool same =
-        smallfile_read(dir, name, old, size) && strcmp(old, text) == 0;
-
-    explicit_bzero(old, size);
-    free(old);
-    return same ? 0 : smallfile_write(dir, name, text);
-}
-
 static int read_acl(const struct redis_config *config, struct textfile *acl)
 {
     char path[REDIS_PATH_BYTES], why[REDIS_CONFIG_WHY_BYTES];
@@ -90,7 +76,7 @@ static bool begin_rehearsal(const struct ocf *ocf, const char *path,
 {
     char why[REDIS_CONFIG_WHY_BYTES];
 
-    *rehearsal = (struct redis_rehearsal){.path = path, .acl = acl};
+    *rehearsal = (struct redis_rehearsal){.ocf = ocf, .path = path, .acl = acl};
     const int rc = redis_config_flatten(
         path, redis_paths_uid(ocf), &rehearsal->config, &rehearsal->flat, why);
 
@@ -100,19 +86,22 @@ static bool begin_rehearsal(const struct ocf *ocf, const char *path,
     return rc == 0;
 }
 
-static bool is_unchanged(const struct ocf *ocf,
-                         const struct redis_rehearsal *rehearsal)
+static bool is_unchanged(const struct redis_rehearsal *rehearsal)
 {
     struct redis_rehearsal now;
-    const bool same = begin_rehearsal(ocf, rehearsal->path, "", &now) &&
-                      now.config.stamp == rehearsal->config.stamp;
+    const bool same =
+        begin_rehearsal(rehearsal->ocf, rehearsal->path, "", &now) &&
+        now.config.stamp == rehearsal->config.stamp;
 
     end_rehearsal(&now);
     return same;
 }
 
-static void keep(const struct ocf *ocf, struct redis_rehearsal *rehearsal)
+/* A failure leaves the verdict valid, because each monitor calls this again. */
+static bool keep(void *files)
 {
+    struct redis_rehearsal *rehearsal = files;
+    const struct ocf *ocf = rehearsal->ocf;
     const struct redis_state_file file =
         redis_paths_state_file(ocf, REDIS_STATE_ACCEPTED);
     const struct smallfile_dir data = redis_config_dir(&rehearsal->config);
@@ -121,18 +110,20 @@ static void keep(const struct ocf *ocf, struct redis_rehearsal *rehearsal)
     int rc = *rehearsal->acl == '\0' ? read_acl(&rehearsal->config, &acl) : 0;
 
     snprintf(places, sizeof places, "%s\n%s", rehearsal->path, data.path);
-    if (rc == 0 && is_unchanged(ocf, rehearsal)) {
+    if (rc == 0 && is_unchanged(rehearsal)) {
         if (acl.text != NULL)
-            rc = update(&data, REDIS_FILE_ACL, acl.text);
+            rc = last_good_store(&data, REDIS_FILE_ACL, acl.text);
         if (rc == 0)
-            rc = update(&data, REDIS_FILE_CONF, buf_text(&rehearsal->flat));
+            rc = last_good_store(&data, REDIS_FILE_CONF,
+                                 buf_text(&rehearsal->flat));
         if (rc == 0)
-            rc = update(&file.dir, file.name, places);
+            rc = last_good_store(&file.dir, file.name, places);
     }
     if (rc != 0)
         ocf_log(ocf, LOG_WARNING, "cannot keep a copy of %s: %s",
                 rehearsal->path, strerror(rc));
     textfile_free(&acl);
+    return true;
 }
 
 int redis_accepted_read(const struct ocf *ocf, uid_t uid,
@@ -177,8 +168,10 @@ static bool can_log(const struct redis_config *config)
  * Finds what prevents a start although the rehearsal has passed, such as a logfile
  * that the server cannot write.
  */
-static bool is_refused(const struct ocf *ocf, struct redis_rehearsal *rehearsal)
+static bool is_refused(void *files)
 {
+    struct redis_rehearsal *rehearsal = files;
+    const struct ocf *ocf = rehearsal->ocf;
     const struct redis_config *config = &rehearsal->config;
     char why[REDIS_CONFIG_WHY_BYTES];
     const char *directive = redis_paths_find_refused(ocf, config, why);
@@ -198,11 +191,31 @@ static bool is_refused(const struct ocf *ocf, struct redis_rehearsal *rehearsal)
     return *rehearsal->fault != '\0';
 }
 
-static void note_verdict(const struct ocf *ocf, uint64_t stamp,
-                         enum redis_verdict verdict)
+/* A verdict other than "accepted" expires, because its cause may be outside the files. */
+static bool recall(void *files, enum last_good *verdict)
 {
-    run_dir_note(ocf, NOTE_REHEARSAL, "%" PRIu64 " %d %" PRIu64, stamp,
-                 (int)verdict, ocf_now_ms());
+    struct redis_rehearsal *rehearsal = files;
+    char note[RUN_DIR_NOTE_BYTES], *rest;
+
+    run_dir_read_note(rehearsal->ocf, NOTE_REHEARSAL, note);
+    if (strtoull(note, &rest, 10) != rehearsal->config.stamp)
+        return false;
+    *verdict = (enum last_good)strtol(rest, &rest, 10);
+    if (*verdict != LAST_GOOD_ACCEPTED &&
+        (rehearsal->before_start ||
+         ocf_now_ms() >= strtoull(rest, NULL, 10) + RETRY_MS))
+        return false;
+    if (*verdict == LAST_GOOD_REJECTED)
+        run_dir_read_note(rehearsal->ocf, NOTE_FAULT, rehearsal->fault);
+    return true;
+}
+
+static void remember(void *files, enum last_good verdict)
+{
+    const struct redis_rehearsal *rehearsal = files;
+
+    run_dir_note(rehearsal->ocf, NOTE_REHEARSAL, "%" PRIu64 " %d %" PRIu64,
+                 rehearsal->config.stamp, (int)verdict, ocf_now_ms());
 }
 
 static void note_text(const struct ocf *ocf, const char *name, const char *text)
@@ -217,19 +230,21 @@ static void note_text(const struct ocf *ocf, const char *name, const char *text)
  * If the server ends for an unknown reason, the cause may be outside the files.
  * They are rejected only if their last accepted copy passes the same rehearsal.
  */
-static enum redis_verdict run_rehearsal(const struct ocf *ocf,
-                                        struct redis_rehearsal *rehearsal,
-                                        uint64_t until_ms)
+static enum last_good rehearse(void *files)
 {
-    enum redis_verdict verdict = redis_rehearsal_run(ocf, rehearsal, until_ms);
+    struct redis_rehearsal *rehearsal = files;
+    const struct ocf *ocf = rehearsal->ocf;
+    const uint64_t until_ms = budget_soon_ms(
+        ocf, BUDGET_STOP, rehearsal->before_start ? START_MS : MONITOR_MS);
+    enum last_good verdict = redis_rehearsal_run(rehearsal, until_ms);
     char path[REDIS_PATH_BYTES];
     struct redis_rehearsal copy;
 
-    if (verdict != REDIS_UNDECIDED || !rehearsal->ended ||
+    if (verdict != LAST_GOOD_UNDECIDED || !rehearsal->ended ||
         !find_copy(ocf, REDIS_FILE_CONF, path))
         return verdict;
     if (begin_rehearsal(ocf, path, "", &copy) &&
-        redis_rehearsal_run(ocf, &copy, until_ms) == REDIS_ACCEPTED)
+        redis_rehearsal_run(&copy, until_ms) == LAST_GOOD_ACCEPTED)
         verdict = redis_rehearsal_reject(
             rehearsal, "",
             "the server crashes or exits with it: check the "
@@ -238,47 +253,8 @@ static enum redis_verdict run_rehearsal(const struct ocf *ocf,
     return verdict;
 }
 
-/*
- * Runs a rehearsal only if the files have changed. A verdict other than
- * REDIS_ACCEPTED also expires after `lasts_ms`, because its cause may be
- * outside the files.
- */
-static enum redis_verdict try_once(const struct ocf *ocf,
-                                   struct redis_rehearsal *rehearsal,
-                                   uint64_t lasts_ms, uint64_t wait_ms)
-{
-    char note[RUN_DIR_NOTE_BYTES], *rest;
-    const uint64_t stamp =
-        strtoull(run_dir_read_note(ocf, NOTE_REHEARSAL, note), &rest, 10);
-    enum redis_verdict verdict = (enum redis_verdict)strtol(rest, &rest, 10);
-
-    if (stamp != rehearsal->config.stamp ||
-        (verdict != REDIS_ACCEPTED &&
-         ocf_now_ms() >= strtoull(rest, NULL, 10) + lasts_ms)) {
-        verdict = run_rehearsal(ocf, rehearsal,
-                                budget_soon_ms(ocf, BUDGET_STOP, wait_ms));
-        note_verdict(ocf, rehearsal->config.stamp, verdict);
-    } else if (verdict == REDIS_REJECTED) {
-        run_dir_read_note(ocf, NOTE_FAULT, rehearsal->fault);
-    }
-    return verdict;
-}
-
-/*
- * The server's verdict comes first. Only the server notices a misspelt
- * directive, which the agent's own checks would report as a missing one.
- */
-static enum redis_verdict judge(const struct ocf *ocf,
-                                struct redis_rehearsal *rehearsal,
-                                uint64_t lasts_ms, uint64_t wait_ms)
-{
-    const enum redis_verdict verdict =
-        try_once(ocf, rehearsal, lasts_ms, wait_ms);
-
-    return verdict == REDIS_REJECTED || is_refused(ocf, rehearsal)
-               ? REDIS_REJECTED
-               : verdict;
-}
+static const struct last_good_calls CALLS = {recall, remember, rehearse,
+                                             is_refused, keep};
 
 bool redis_accepted_try(const struct ocf *ocf, const char *path,
                         uint64_t until_ms, char fault[REDIS_CONFIG_WHY_BYTES])
@@ -286,8 +262,8 @@ bool redis_accepted_try(const struct ocf *ocf, const char *path,
     struct redis_rehearsal rehearsal;
     const bool good =
         begin_rehearsal(ocf, path, "", &rehearsal) &&
-        redis_rehearsal_run(ocf, &rehearsal, until_ms) == REDIS_ACCEPTED &&
-        !is_refused(ocf, &rehearsal);
+        redis_rehearsal_run(&rehearsal, until_ms) == LAST_GOOD_ACCEPTED &&
+        !is_refused(&rehearsal);
 
     snprintf(fault, REDIS_CONFIG_WHY_BYTES, "%s",
              *rehearsal.fault != '\0' ? rehearsal.fault : rehearsal.last_line);
@@ -295,17 +271,15 @@ bool redis_accepted_try(const struct ocf *ocf, const char *path,
     return good;
 }
 
-enum redis_verdict redis_accepted_judge(const struct ocf *ocf, bool keeps,
-                                        char fault[REDIS_CONFIG_WHY_BYTES])
+enum last_good redis_accepted_judge(const struct ocf *ocf, bool keeps,
+                                    char fault[REDIS_CONFIG_WHY_BYTES])
 {
     struct redis_rehearsal rehearsal;
-    const enum redis_verdict verdict =
+    const enum last_good verdict =
         begin_rehearsal(ocf, redis_paths_config(ocf), "", &rehearsal)
-            ? judge(ocf, &rehearsal, RETRY_MS, MONITOR_MS)
-            : REDIS_REJECTED;
+            ? last_good_judge(&CALLS, &rehearsal, keeps)
+            : LAST_GOOD_REJECTED;
 
-    if (verdict == REDIS_ACCEPTED && keeps)
-        keep(ocf, &rehearsal);
     note_text(ocf, NOTE_FAULT, rehearsal.fault);
     memcpy(fault, rehearsal.fault, sizeof rehearsal.fault);
     end_rehearsal(&rehearsal);
@@ -323,10 +297,10 @@ static bool choose(const struct ocf *ocf, const char *conf, const char *acl,
         (*acl == '\0' || *rehearsal.config.values[REDIS_SET_ACLFILE] != '\0') &&
         redis_paths_dir_error(&rehearsal.config) == 0 &&
         (strcmp(conf, redis_paths_config(ocf)) != 0 ||
-         !is_refused(ocf, &rehearsal)) &&
-        redis_rehearsal_run(ocf, &rehearsal,
+         !is_refused(&rehearsal)) &&
+        redis_rehearsal_run(&rehearsal,
                             budget_soon_ms(ocf, BUDGET_STOP, START_MS)) ==
-            REDIS_ACCEPTED;
+            LAST_GOOD_ACCEPTED;
 
     end_rehearsal(&rehearsal);
     if (works) {
@@ -344,10 +318,12 @@ void redis_accepted_choose(const struct ocf *ocf, struct redis_sources *sources)
     const bool readable = begin_rehearsal(ocf, own, "", &rehearsal);
     const bool has_acl = find_copy(ocf, REDIS_FILE_ACL, acl);
 
+    rehearsal.before_start = true;
     *sources = (struct redis_sources){.stamp = rehearsal.config.stamp};
     snprintf(sources->conf, sizeof sources->conf, "%s", own);
     if (find_copy(ocf, REDIS_FILE_CONF, conf) &&
-        (!readable || judge(ocf, &rehearsal, 0, START_MS) == REDIS_REJECTED) &&
+        (!readable ||
+         last_good_judge(&CALLS, &rehearsal, false) == LAST_GOOD_REJECTED) &&
         ((has_acl && choose(ocf, own, acl, sources)) ||
          choose(ocf, conf, "", sources) ||
          (has_acl && choose(ocf, conf, acl, sources)))) {
@@ -363,7 +339,7 @@ void redis_accepted_choose(const struct ocf *ocf, struct redis_sources *sources)
      */
     rehearsal.acl = sources->acl;
     if (*sources->acl != '\0' && strcmp(sources->conf, own) == 0)
-        keep(ocf, &rehearsal);
+        keep(&rehearsal);
     end_rehearsal(&rehearsal);
 }
 
@@ -386,8 +362,8 @@ void redis_accepted_keep(const struct ocf *ocf,
         return;
     if (begin_rehearsal(ocf, sources->conf, "", &rehearsal) &&
         rehearsal.config.stamp == sources->stamp) {
-        note_verdict(ocf, sources->stamp, REDIS_ACCEPTED);
-        keep(ocf, &rehearsal);
+        remember(&rehearsal, LAST_GOOD_ACCEPTED);
+        keep(&rehearsal);
     }
     end_rehearsal(&rehearsal);
 }

@@ -1,4 +1,4 @@
-/* accepted: the last configuration that the server accepted.
+/* accepted: Redis' part of last_good.h, the last configuration that the server accepted.
  *
  * WHAT
  *   A start, and each monitor that finds changed files valid (rehearsal.h), copies redis.conf with its
@@ -28,8 +28,8 @@ int redis_accepted_read(const struct ocf *ocf, uid_t uid,
 
 /* Judges the administrator's files, and with `keeps` copies valid ones. Unchanged files get another
  * rehearsal only if they were not accepted, and once a minute. */
-enum redis_verdict redis_accepted_judge(const struct ocf *ocf, bool keeps,
-                                        char fault[REDIS_CONFIG_WHY_BYTES]);
+enum last_good redis_accepted_judge(const struct ocf *ocf, bool keeps,
+                                    char fault[REDIS_CONFIG_WHY_BYTES]);
 
 /* Whether the server would start with that file in place of redis.conf. It notes nothing. `fault` may
  * quote a password. */

@@ -72,21 +72,20 @@ static void find_place(struct redis_rehearsal *rehearsal, const char *directive,
     }
 }
 
-static enum redis_verdict reject(struct redis_rehearsal *rehearsal,
-                                 const char *directive, const char *evidence,
-                                 const char *why)
+static enum last_good reject(struct redis_rehearsal *rehearsal,
+                             const char *directive, const char *evidence,
+                             const char *why)
 {
     char place[PLACE_BYTES];
 
     find_place(rehearsal, directive, evidence, place);
     snprintf(rehearsal->fault, sizeof rehearsal->fault, "%s: %.110s", place,
              why);
-    return REDIS_REJECTED;
+    return LAST_GOOD_REJECTED;
 }
 
-enum redis_verdict redis_rehearsal_reject(struct redis_rehearsal *rehearsal,
-                                          const char *directive,
-                                          const char *why)
+enum last_good redis_rehearsal_reject(struct redis_rehearsal *rehearsal,
+                                      const char *directive, const char *why)
 {
     const size_t len = strlen(rehearsal->path);
 
@@ -123,20 +122,20 @@ static bool find_acl_error(struct redis_rehearsal *rehearsal,
     return true;
 }
 
-static enum redis_verdict read_verdict(struct redis_rehearsal *rehearsal,
-                                       const char *output)
+static enum last_good read_verdict(struct redis_rehearsal *rehearsal,
+                                   const char *output)
 {
     char why[REDIS_CONFIG_WHY_BYTES], directive[64] = "";
 
     if (strstr(output, "loading DB") != NULL ||
         strstr(output, "loading the DB") != NULL)
-        return REDIS_ACCEPTED;
+        return LAST_GOOD_ACCEPTED;
     if (find_acl_error(rehearsal, output))
-        return REDIS_REJECTED;
+        return LAST_GOOD_REJECTED;
     if (!redis_refusal_explain(output, why, sizeof why) ||
         sscanf(why, "%63[^ :]", directive) != 1 ||
         strcmp(directive, "rundir") == 0)
-        return REDIS_UNDECIDED;
+        return LAST_GOOD_UNDECIDED;
     const char *rest = strstr(why, ": ");
 
     return reject(rehearsal, directive, output,
@@ -146,8 +145,7 @@ static enum redis_verdict read_verdict(struct redis_rehearsal *rehearsal,
 
 /* --- the process --- */
 
-static void make_command(const struct ocf *ocf,
-                         const struct redis_rehearsal *rehearsal,
+static void make_command(const struct redis_rehearsal *rehearsal,
                          struct argv *argv)
 {
     static const char *const options[][2] = {{"port", "0"},
@@ -165,7 +163,8 @@ static void make_command(const struct ocf *ocf,
                                              {"appenddirname", "hotwarm.none"},
                                              {"dbfilename", "."}};
     const char *const words[] = {"/bin/sh", "-c", "exec \"$0\" \"$@\" 2>&1",
-                                 redis_paths_binary(ocf), rehearsal->path};
+                                 redis_paths_binary(rehearsal->ocf),
+                                 rehearsal->path};
 
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
         argv_add(argv, "%s", words[i]);
@@ -193,22 +192,22 @@ static void make_command(const struct ocf *ocf,
     }
 }
 
-enum redis_verdict redis_rehearsal_run(const struct ocf *ocf,
-                                       struct redis_rehearsal *rehearsal,
-                                       uint64_t until_ms)
+enum last_good redis_rehearsal_run(struct redis_rehearsal *rehearsal,
+                                   uint64_t until_ms)
 {
-    const struct smallfile_dir rundir = {.path = ocf_text(ocf, REDIS_RUNDIR),
-                                         .uid = rehearsal->config.uid,
-                                         .gid = AS_USER_GROUP};
+    const struct smallfile_dir rundir = {
+        .path = ocf_text(rehearsal->ocf, REDIS_RUNDIR),
+        .uid = rehearsal->config.uid,
+        .gid = AS_USER_GROUP};
     char output[OUTPUT_BYTES] = "", socket[32];
-    enum redis_verdict verdict = REDIS_UNDECIDED;
+    enum last_good verdict = LAST_GOOD_UNDECIDED;
     struct argv argv = {0};
     struct launch launch;
     int ends[2];
 
     if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0)
         return verdict;
-    make_command(ocf, rehearsal, &argv);
+    make_command(rehearsal, &argv);
     /*
      * The server refuses to start unless it listens somewhere, so it gets a
      * socket of its own.

@@ -12,11 +12,12 @@
 #define HOTWARM_AGENTS_DATABASE_REDIS_SERVER_REHEARSAL_H
 
 #include "agents/database/redis/server/persistence.h"
+#include "agents/database/server/last_good.h"
 #include "lib/ocf.h"
 
-enum redis_verdict { REDIS_UNDECIDED = 0, REDIS_ACCEPTED, REDIS_REJECTED };
-
 struct redis_rehearsal {
+    const struct ocf *ocf;
+    bool before_start; /* it may take longer, and no earlier rejection counts */
     const char *path;
     const char *acl;            /* in place of the configured file; "": none */
     struct redis_config config; /* both as redis_config_flatten leaves them */
@@ -27,13 +28,11 @@ struct redis_rehearsal {
         [REDIS_CONFIG_WHY_BYTES]; /* of its output; it may quote a password */
 };
 
-enum redis_verdict redis_rehearsal_run(const struct ocf *ocf,
-                                       struct redis_rehearsal *rehearsal,
-                                       uint64_t until_ms);
+enum last_good redis_rehearsal_run(struct redis_rehearsal *rehearsal,
+                                   uint64_t until_ms);
 
-/* Sets `fault`, with the place of that directive. Returns REDIS_REJECTED. */
-enum redis_verdict redis_rehearsal_reject(struct redis_rehearsal *rehearsal,
-                                          const char *directive,
-                                          const char *why);
+/* Sets `fault`, with the place of that directive. Returns LAST_GOOD_REJECTED. */
+enum last_good redis_rehearsal_reject(struct redis_rehearsal *rehearsal,
+                                      const char *directive, const char *why);
 
 #endif
