@@ -117,5 +117,5 @@ bool restart_losses_note(const struct group *group, const struct call *call)
     const bool ends_work =
         note_standbys_work(group) && restart_check_refuses_statements(call);
 
-    return note_losses(group) || ends_work;
+    return note_settings(group) || ends_work;
 }

@@ -13,6 +13,7 @@
 #define HOTWARM_AGENTS_DATABASE_MYSQL_SERVER_HOSTS_H
 
 #include "agents/database/driver.h"
+#include "lib/buf.h"
 
 enum { MYSQL_HOSTS_BYTES = 256 };
 
