@@ -61,7 +61,12 @@ libadmin_a_SOURCES = \
 	tools/commands/snapshot.c tools/commands/snapshot.h \
 	tools/commands/status.c \
 	tools/commands/switchover.c \
-	tools/commands/upgrade.c \
+	tools/upgrade/upgrade.c \
+	tools/upgrade/upgrade_back.c tools/upgrade/upgrade_back.h \
+	tools/upgrade/upgrade_finish.c tools/upgrade/upgrade_finish.h \
+	tools/upgrade/upgrade_forward.c tools/upgrade/upgrade_forward.h \
+	tools/upgrade/upgrade_state.c tools/upgrade/upgrade_state.h \
+	tools/upgrade/upgrade_verify.c tools/upgrade/upgrade_verify.h \
 	tools/commands/verify.c \
 	tools/commands/verify_database.c tools/commands/verify_database.h \
 	tools/config/config.c \

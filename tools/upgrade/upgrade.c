@@ -1,0 +1,133 @@
+/* hotwarm upgrade: a major upgrade of PostgreSQL. agents/database/pgsql/commands/upgrade.h has the tasks. */
+#include <string.h>
+
+#include "tools/facts/lines.h"
+#include "tools/upgrade/upgrade_back.h"
+#include "tools/upgrade/upgrade_finish.h"
+#include "tools/upgrade/upgrade_forward.h"
+
+static const struct usage_option options[UPGRADE_OPTIONS] = {
+    [UPGRADE_OPTION_TO] = {.name = "to",
+                           .value = "VERSION",
+                           .text = "The new major version.",
+                           .low = 16,
+                           .high = 99},
+    [UPGRADE_OPTION_BINDIR] =
+        {.name = "bindir",
+         .value = "DIR",
+         .text = "Its programs, if they are not where its packages put them."},
+    [UPGRADE_OPTION_PGDATA] =
+        {.name = "pgdata",
+         .value = "DIR",
+         .text = "Its data directory, on the old one's file system. By "
+                 "default, the old path with the new version's number."},
+    [UPGRADE_OPTION_BACK] =
+        {.name = "back",
+         .text = "Returns to the old version, and discards all commits "
+                 "since the upgrade."},
+    [UPGRADE_OPTION_FINISH] =
+        {.name = "finish",
+         .text = "Deletes the data and the configuration of the version "
+                 "that is not in use."},
+    [UPGRADE_OPTION_CHECK] = {.name = "check",
+                              .text = "Only shows what would happen."},
+    [UPGRADE_OPTION_TIMEOUT] = COMMAND_OPTION_TIMEOUT(
+        "How long to wait for copies that show no progress."),
+};
+
+/* The agents complete or undo every task, so an unfinished order only tells what to repeat. A command that has
+ * told why it fails ends its order, which would keep out the commands that can correct the cause. */
+static int work(struct upgrade *upgrade)
+{
+    const char *const *given = upgrade->given;
+    const size_t mode = given[UPGRADE_OPTION_TO] != NULL ? UPGRADE_OPTION_TO
+                        : given[UPGRADE_OPTION_BACK] != NULL
+                            ? UPGRADE_OPTION_BACK
+                            : UPGRADE_OPTION_FINISH;
+    char option[16];
+    int code;
+
+    if ((code = upgrade_find_nodes(upgrade)) == COMMAND_GOOD &&
+        (code = upgrade_find_versions(upgrade)) == COMMAND_GOOD)
+        code = mode == UPGRADE_OPTION_TO     ? upgrade_forward(upgrade)
+               : mode == UPGRADE_OPTION_BACK ? upgrade_back(upgrade)
+                                             : upgrade_finish(upgrade);
+    snprintf(option, sizeof option, "--%s", options[mode].name);
+    if (given[UPGRADE_OPTION_CHECK] == NULL && !upgrade->undecided &&
+        lines_has_word(order_noted(&upgrade->order, "command"), option))
+        order_finish(&upgrade->order);
+    return code;
+}
+
+static int upgrade_database(json_t *cluster, const struct call *call)
+{
+    struct upgrade upgrade = {.given = call->given};
+    const json_t *resource;
+    int code = cluster_find_resource(cluster, call->words[0], &resource);
+
+    if (code != COMMAND_GOOD)
+        return code;
+    upgrade.name = tree_get_text(resource, "name");
+    if (!tree_is(resource, "agent", "pgsql"))
+        return report_failure(COMMAND_USAGE,
+                              "%s is not PostgreSQL; other servers are "
+                              "upgraded one node at a time",
+                              upgrade.name);
+    upgrade.answers = json_object();
+    upgrade.result =
+        json_pack("{ssss}", "name", upgrade.name, "verdict", "refused");
+    tree_list(upgrade.result, "notes");
+    report_result("upgrade", upgrade.result, NULL);
+    code = order_open(&upgrade.order, call, cluster, resource, "upgrade");
+    upgrade.order.timeout_s = 86400;
+    if (code == COMMAND_GOOD &&
+        (code = order_hold(&upgrade.order)) == COMMAND_GOOD)
+        code = work(&upgrade);
+    order_close(&upgrade.order);
+    json_decref(upgrade.answers);
+    buf_free(&upgrade.nodes);
+    return code;
+}
+
+static int upgrade_run(const struct call *call)
+{
+    const char *const *given = call->given;
+
+    if ((given[UPGRADE_OPTION_TO] != NULL) +
+            (given[UPGRADE_OPTION_BACK] != NULL) +
+            (given[UPGRADE_OPTION_FINISH] != NULL) !=
+        1)
+        return report_failure(COMMAND_USAGE,
+                              "give one of --to VERSION, --back and --finish");
+    for (size_t i = UPGRADE_OPTION_BINDIR; i <= UPGRADE_OPTION_PGDATA; i++) {
+        if (given[i] != NULL && (given[UPGRADE_OPTION_TO] == NULL ||
+                                 *given[i] != '/' || strlen(given[i]) > 160))
+            return report_failure(
+                COMMAND_USAGE,
+                "--%s needs --to, and an absolute path of at most 160 bytes",
+                options[i].name);
+    }
+    return cluster_run(call, upgrade_database);
+}
+
+const struct command command_upgrade = {
+    .name = "upgrade",
+    .words = "RESOURCE",
+    .summary =
+        "Takes PostgreSQL to a new major version, with a pause of seconds.",
+    .details =
+        "Install the new version and your extensions on all nodes first. The "
+        "command checks every node while the database serves, "
+        "runs pg_upgrade --link on the primary, and waits until the standbys "
+        "have a copy. Their old data remain as the way back. "
+        "A failure before the new version opens returns to the old one. After "
+        "an interruption, repeat the command.\n\n"
+        "Before it loses replication slots, commits or old data, it asks for "
+        "the name of the resource, unless you give that with --confirm.\n\n"
+        "Exit status 107: refused. 124: a node or a copy did not finish. 102: "
+        "the cluster does not run on this node. "
+        "105: there is no such resource.",
+    .options = options,
+    .option_count = UPGRADE_OPTIONS,
+    .run = upgrade_run,
+};
