@@ -95,8 +95,9 @@ struct resolver_query resolver_ask(const char *host)
 {
     char list[RESOLVER_LIST_BYTES];
 
-    return resolver_numeric(host, list) ? (struct resolver_query){.host = host}
-                                        : ask_child(host, look_up_addresses);
+    if (resolver_numeric(host, list))
+        return (struct resolver_query){.host = host};
+    return ask_child(host, look_up_addresses);
 }
 
 struct resolver_query resolver_ask_name(const char *address)
