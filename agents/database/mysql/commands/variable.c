@@ -85,10 +85,14 @@ static bool assign(struct mysql_conn *conn, const char *name, const char *value)
            mysql_conn_exec(conn, "SET GLOBAL %s = %s", name, value);
 }
 
-/* The text lasts until the next statement. */
+/*
+ * The text lasts until the next statement. MariaDB keeps an earlier statement's
+ * warnings until one uses a table, so this one does.
+ */
 static const char *show(struct mysql_conn *conn, const char *name)
 {
-    mysql_conn_exec(conn, "SELECT @@GLOBAL.%s AS value", name);
+    mysql_conn_exec(conn, "SELECT @@GLOBAL.%s AS value FROM (SELECT 1) t",
+                    name);
     return mysql_conn_text(conn, "value");
 }
 
