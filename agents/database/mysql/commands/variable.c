@@ -11,6 +11,9 @@
 
 enum { OF_PLUGIN = 1, CONFLICT = 1210, ADJUSTED = 1292 };
 
+/* Their plugin warns also if it has only taken a user from its other list. */
+static const char REMARKED[] = "server_audit_@(in|ex)cl_users";
+
 void mysql_variable_name_of(const char *line, char name[CONFIG_NAME_BYTES])
 {
     char word[CONFIG_NAME_BYTES];
@@ -97,10 +100,10 @@ static const char *show(struct mysql_conn *conn, const char *name)
 }
 
 /*
- * Judges the warnings of an assignment. A plugin has one code both for a value
- * that it has not taken and for a remark, so only the value tells them apart.
- * With `later`, a word that conflicts with another setting is added to that,
- * and does not fail.
+ * Judges the warnings of an assignment. A plugin has one code for a failure and
+ * for a remark, and may show the new value after either. So only a known remark
+ * passes, and only if the value has changed. With `later`, a word that
+ * conflicts with another setting is added to that, and does not fail.
  */
 static int judge_warnings(struct mysql_conn *conn, const char *word,
                           const char *before, struct argv *later)
@@ -118,7 +121,8 @@ static int judge_warnings(struct mysql_conn *conn, const char *word,
     if (code == CONFLICT && later != NULL)
         argv_add(later, "%s", word);
     else if (code == CONFLICT || code == ADJUSTED ||
-             (code == OF_PLUGIN && strcmp(show(conn, name), before) == 0))
+             (code == OF_PLUGIN && (!config_task_matches(REMARKED, name) ||
+                                    strcmp(show(conn, name), before) == 0)))
         rc = config_task_fail("", buf_text(&message));
     else if (code == OF_PLUGIN)
         printf("note\tThe server has taken %s, with a warning: %.*s\n", name,
