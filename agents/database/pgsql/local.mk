@@ -2,6 +2,11 @@
 
 agent_names += pgsql
 dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-data
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-unlogged
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-access
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-server
+dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-slots
 dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-copy
 dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-rewind
 dist_agent_SCRIPTS += agents/database/pgsql/scripts/hotwarm-postgresql-swap
