@@ -2,6 +2,11 @@
 
 agent_names += mysql
 dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-copy
+dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-copy-start
+dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-copy-backup
+dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-copy-clone
+dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-copy-swap
+dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-copy-browse
 agent_PROGRAMS += hotwarm-copy
 hotwarm_copy_SOURCES = agents/database/mysql/copy/hotwarm_copy.c
 hotwarm_copy_LDADD = libusage.a $(OPENSSL_LIBS)
