@@ -13,6 +13,7 @@ enum { OF_PLUGIN = 1, CONFLICT = 1210, ADJUSTED = 1292 };
 
 /* Their plugin warns also if it has only taken a user from its other list. */
 static const char REMARKED[] = "server_audit_@(in|ex)cl_users";
+static const char AUDIT_SWITCH[] = "server_audit_logging";
 
 void mysql_variable_name_of(const char *line, char name[CONFIG_NAME_BYTES])
 {
@@ -157,6 +158,12 @@ static const char *find_remaining(const struct ocf *ocf,
     return NULL;
 }
 
+static bool is_auditing(struct mysql_conn *conn, const char *name)
+{
+    return config_task_matches("server_audit_*", name) &&
+           strcmp(show(conn, AUDIT_SWITCH), "1") == 0;
+}
+
 static int set_one(const struct mysql_session *session, const char *word,
                    struct argv *later)
 {
@@ -169,11 +176,18 @@ static int set_one(const struct mysql_session *session, const char *word,
     memcpy(spelled, name, sizeof name);
     if (value == NULL)
         value = find_remaining(session->ocf, spelled);
+    const bool audited = is_auditing(conn, name);
+
     buf_printf(&before, "%s", show(conn, name));
     const int rc = assign(conn, spelled, value)
                        ? judge_warnings(conn, word, buf_text(&before), later)
                        : config_task_fail("", mysql_conn_error(conn));
 
+    /* After a value that the plugin cannot use, the old one alone does not resume the audit. */
+    if (rc != 0 && audited && !is_auditing(conn, name) &&
+        !(assign(conn, name, buf_text(&before)) &&
+          assign(conn, AUDIT_SWITCH, "ON")))
+        config_task_fail("the audit has stopped: ", mysql_conn_error(conn));
     buf_free(&before);
     if (rc != 0)
         return rc;
