@@ -10,7 +10,7 @@
 #include "agents/database/rules/state.c"
 #include "tests/unit/unit.h"
 
-enum { NODES = 3, WALKS = 3000, STEPS = 60, PAGE_BYTES = 16384 };
+enum { NODES = 3, WALKS = 3000, STEPS = 60, PAGE_BYTES = 65536 };
 
 static const char *const NAMES[NODES] = {"a", "b", "c"};
 static struct record record;
@@ -286,6 +286,7 @@ static void the_manual_ends_with_the_tables(void **state)
     file = fopen(path, "re");
     assert_non_null(file);
     assert_true(fread(page, 1, sizeof page - 1, file) > 0);
+    assert_true(feof(file));
     fclose(file);
     file = fmemopen(tables, sizeof tables, "w");
     assert_non_null(file);
