@@ -9,6 +9,9 @@
  *
  *   A server that the agent is starting or ending is not probed. The process ends by itself soon
  *   after hotwarm-program has.
+ *
+ *   It must wake more often than every JUDGEMENT_GAP_MS, however seldom it probes. An older
+ *   judgement counts as none (pulse_read), and the node then seems well.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_PULSE_HOTWARM_PULSE_H
 #define HOTWARM_AGENTS_DATABASE_PULSE_HOTWARM_PULSE_H

@@ -10,7 +10,8 @@
  *      }
  *
  *   A result stays until the row is checked again, or an inspection completes without naming the
- *   row. A row that stays due without a result becomes the defect `unchecked`.
+ *   row. inspection_is_due names it, even if it is not due. A row that stays due without a result
+ *   becomes the defect `unchecked`.
  *
  *   A row is due after its period, after a start or a change of the role, and when the tool asks
  *   for new settings. While it has a defect other than a warning, the next shorter period applies.
