@@ -194,6 +194,14 @@ void syn_forward_drop(struct syn_forward *forward, const struct peer *peer)
         syn_queue_drop(&forward->queue, peer);
 }
 
+/* The next holder answers single hosts as soon as it has the address, and a switch may flood such an answer.
+ * The clients have not heard it, so they would still send the rest of their handshakes here. */
+static bool is_for_all(const struct received *packet)
+{
+    return packet->from.sll_pkttype == PACKET_BROADCAST ||
+           packet->from.sll_pkttype == PACKET_MULTICAST;
+}
+
 static void read_claims(struct syn_forward *forward, uint64_t now_ms)
 {
     const size_t len = forward->iface.hardware_len;
@@ -203,7 +211,8 @@ static void read_claims(struct syn_forward *forward, uint64_t now_ms)
 
     for (size_t i = 0;
          i < BATCH_MAX && receive(forward->sockets[CLAIMS], &packet); i++) {
-        if (!neighbour_is_claim(&forward->queue.ip, packet.bytes, packet.len) ||
+        if (!is_for_all(&packet) ||
+            !neighbour_is_claim(&forward->queue.ip, packet.bytes, packet.len) ||
             memcmp(sender, forward->iface.hardware, len) == 0 ||
             (forward->claimed_ms != 0 &&
              memcmp(sender, forward->successor, len) == 0))

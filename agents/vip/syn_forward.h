@@ -12,7 +12,7 @@
  *   the filter of its lease like any other. If one is lost, TCP repeats it as usual.
  *
  * INVARIANTS (tests/ocf/run-vip-moves)
- *   Nothing is sent before another host has claimed the address, and nothing to a client.
+ *   Nothing is sent before another host has claimed the address to all hosts, and nothing to a client.
  *   Only what has come by the address' interface, or from this node, is sent on.
  *
  * OWNERSHIP
