@@ -61,20 +61,38 @@ static void disconnect_non_members(struct redis_session *redis,
 }
 
 /*
- * Whether the replica in that line of CLIENT LIST is a node that is silent, and
- * whose port is not open. A replica that works sends something every second.
+ * Whether the replica in that line of CLIENT LIST has sent nothing for a while.
+ * One that is online acknowledges every second. Its idle time does not tell
+ * that it has stopped, because the server's own pings and writes reset it.
  */
+static bool is_silent(const struct redis_info *info, const char *line,
+                      const char *address)
+{
+    enum { SILENT_S = 5 };
+    const char *idle = strstr(line, " idle=");
+    bool online = false, heard = false;
+
+    for (unsigned i = 0; i < info->standby_count; i++) {
+        if (strcasecmp(info->standbys[i].address, address) == 0) {
+            online = true;
+            heard |= info->standbys[i].silent_s < SILENT_S;
+        }
+    }
+    return (online && !heard) ||
+           (idle != NULL && atoi(idle + strlen(" idle=")) >= SILENT_S);
+}
+
+/* Whether that replica is a node that is silent, and whose port is not open. */
 static bool is_lost(struct redis_session *redis, const char *line)
 {
-    enum { SILENT_S = 5, KNOCKS_MS = 5000 };
-    const char *idle = strstr(line, " idle=");
+    enum { KNOCKS_MS = 5000 };
     char address[REDIS_HOST_BYTES];
     struct knock knock = {.port = 0};
     struct redis_endpoint own;
 
-    if (idle == NULL || atoi(idle + strlen(" idle=")) < SILENT_S ||
-        ocf_now_ms() + KNOCKS_MS >= redis->database->deadline_ms ||
-        !redis_info_client_host(line, address))
+    if (ocf_now_ms() + KNOCKS_MS >= redis->database->deadline_ms ||
+        !redis_info_client_host(line, address) ||
+        !is_silent(&redis->info, line, address))
         return false;
     const char *node = database_node(redis->database, address);
 
