@@ -7,6 +7,7 @@
 #include "agents/database/mysql/server/paths.h"
 #include "agents/database/mysql/server/synonyms.h"
 #include "agents/database/mysql/session.h"
+#include "agents/database/order/order_task.h"
 #include "agents/database/report/settings.h"
 
 enum { OF_PLUGIN = 1, CONFLICT = 1210, ADJUSTED = 1292 };
@@ -164,6 +165,19 @@ static bool is_auditing(struct mysql_conn *conn, const char *name)
            strcmp(show(conn, AUDIT_SWITCH), "1") == 0;
 }
 
+/* After a value that the plugin cannot use, the old one alone does not resume the audit. */
+static void resume_audit(struct mysql_conn *conn, const char *name,
+                         const char *before)
+{
+    assign(conn, name, before);
+    assign(conn, AUDIT_SWITCH, "ON");
+    if (!is_auditing(conn, name))
+        order_task_say("the audit has stopped, and the old value does not "
+                       "resume it. Correct what the server's log names, and "
+                       "run on that server: SET GLOBAL %s = ON",
+                       AUDIT_SWITCH);
+}
+
 static int set_one(const struct mysql_session *session, const char *word,
                    struct argv *later)
 {
@@ -183,11 +197,8 @@ static int set_one(const struct mysql_session *session, const char *word,
                        ? judge_warnings(conn, word, buf_text(&before), later)
                        : config_task_fail("", mysql_conn_error(conn));
 
-    /* After a value that the plugin cannot use, the old one alone does not resume the audit. */
-    if (rc != 0 && audited && !is_auditing(conn, name) &&
-        !(assign(conn, name, buf_text(&before)) &&
-          assign(conn, AUDIT_SWITCH, "ON")))
-        config_task_fail("the audit has stopped: ", mysql_conn_error(conn));
+    if (rc != 0 && audited && !is_auditing(conn, name))
+        resume_audit(conn, name, buf_text(&before));
     buf_free(&before);
     if (rc != 0)
         return rc;
