@@ -39,7 +39,8 @@ static const struct usage_option options[OPTIONS] = {
     [LOGIN] = {.name = "login",
                .value = "USER",
                .text = "Writes as this user of PostgreSQL or Redis, with the "
-                       "password in $HOTWARM_PASSWORD."},
+                       "password in $HOTWARM_PASSWORD. In Redis, it must be "
+                       "allowed to use the key " DRILL_NAME "."},
     [DATABASE] = {.name = "database",
                   .value = "DBNAME",
                   .text = "PostgreSQL's database for the scratch table, with "

@@ -1,4 +1,6 @@
 /* The client and the scratch data of hotwarm drill. */
+#include <string.h>
+
 #include "agents/database/order/drill_task.h"
 #include "agents/database/redis/server/endpoint.h"
 #include "agents/database/redis/session.h"
@@ -49,7 +51,11 @@ static bool query(struct drill_link *link, unsigned number)
     conn->limits.deadline_ms = link->deadline_ms;
     if (number > 0 ? !REDIS_COMMAND(conn, "APPEND", DRILL_NAME, text)
                    : !REDIS_COMMAND(conn, "GET", DRILL_NAME))
-        return drill_task_fail(link, conn->error);
+        return drill_task_fail(link,
+                               strncmp(conn->error, "NOPERM", 6) == 0
+                                   ? "the user needs the rights ~" DRILL_NAME
+                                     " +append +get on every node"
+                                   : conn->error);
     if (conn->reply->str != NULL)
         buf_printf(&link->numbers, "%s", conn->reply->str);
     return true;
