@@ -11,6 +11,7 @@
 #include "agents/common/nodes.h"
 #include "agents/common/started.h"
 #include "agents/database/rules/node_list.h"
+#include "agents/database/rules/phrases.h"
 #include "agents/database/site/link.h"
 #include "agents/database/site/link_hosts.h"
 #include "lib/lease_limits.h"
@@ -69,7 +70,8 @@ static inline void database_param_note_port(const struct ocf *ocf, size_t param,
     if (!ocf_given(ocf, param) && atoi(configured) > 0 &&
         atoi(configured) != ocf_number(ocf, param))
         ocf_reason(ocf,
-                   "its port will change from %d to %s. To keep it, give the "
+                   PHRASES_MOVES
+                   "port will change from %d to %s. To keep it, give the "
                    "parameter %s=%d",
                    atoi(configured), ocf_text(ocf, param),
                    ocf_param_at(ocf, param)->name, atoi(configured));

@@ -6,6 +6,7 @@
 
 #include <libxml/parser.h>
 
+#include "agents/database/rules/phrases.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/run.h"
 #include "tools/facts/systemd.h"
@@ -78,16 +79,40 @@ static void add_operation(json_t *step, const json_t *action)
                     tree_get_text(action, "depth"));
 }
 
+/* A failure has one cause, but a success may have several warnings. */
+static void add_reasons(json_t *result, const char *id, const char *said,
+                        bool valid)
+{
+    static const char MARK[] = "ocf-exit-reason:";
+    const char *at = strstr(said, MARK);
+    char reason[REASON_BYTES];
+
+    if (!valid) {
+        at = at != NULL ? at + strlen(MARK) : said;
+        snprintf(reason, sizeof reason, "%.*s", (int)strcspn(at, "\n"), at);
+        findings_add(result, SETUP_INVALID, id, reason);
+        return;
+    }
+    for (; at != NULL; at = strstr(at, MARK)) {
+        at += strlen(MARK);
+        snprintf(reason, sizeof reason, "%.*s", (int)strcspn(at, "\n"), at);
+        findings_add(result,
+                     strstr(reason, PHRASES_MOVES) == reason
+                         ? SETUP_OVERRIDES
+                         : SETUP_AGENT_WARNS,
+                     id, reason);
+    }
+}
+
 /* Level 10 includes what is installed on this node. */
 static void validate_here(json_t *result, const json_t *step)
 {
     static const char *const fixed[] = {"crm_resource", "--validate=10",
                                         "--class=ocf", "--provider=hotwarm"};
-    static const char MARK[] = "ocf-exit-reason:";
     json_t *options = json_array(), *value;
     const char *name;
     size_t count = sizeof fixed / sizeof fixed[0];
-    char *said, reason[REASON_BYTES];
+    char *said;
 
     tree_text(options, NULL, "--agent=%s", tree_get_text(step, "agent"));
     json_object_foreach (json_object_get(step, "values"), name, value) {
@@ -102,14 +127,8 @@ static void validate_here(json_t *result, const json_t *step)
     TREE_EACH (option, options, NULL)
         argv[count++] = json_string_value(option);
     const bool valid = run_tool_with_errors(argv, VALIDATE_MS, &said) == 0;
-    const char *at = strstr(said, MARK);
 
-    if (!valid || at != NULL) {
-        at = at != NULL ? at + strlen(MARK) : said;
-        snprintf(reason, sizeof reason, "%.*s", (int)strcspn(at, "\n"), at);
-        findings_add(result, valid ? SETUP_OVERRIDES : SETUP_INVALID,
-                     tree_get_text(step, "id"), reason);
-    }
+    add_reasons(result, tree_get_text(step, "id"), said, valid);
     free(said);
     free(argv);
     json_decref(options);

@@ -29,4 +29,7 @@
 #define PHRASES_LAST_ATTEMPT "the last attempt "
 #define PHRASES_LAST_COPY "the last copy "
 
+/* Begins a warning of validate-all that the server's port or socket will change. */
+#define PHRASES_MOVES "its "
+
 #endif

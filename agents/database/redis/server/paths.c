@@ -14,6 +14,7 @@
 #include "agents/common/launch.h"
 #include "agents/common/paths.h"
 #include "agents/database/redis/server/param.h"
+#include "agents/database/rules/phrases.h"
 #include "agents/database/runtime/budget.h"
 #include "agents/database/server/startup.h"
 #include "agents/database/server/unmanaged.h"
@@ -230,7 +231,8 @@ static void note_socket(const struct ocf *ocf, const char *configured)
     redis_paths_socket(ocf, own, sizeof own);
     if (name != NULL && !ocf_given(ocf, REDIS_SOCKET) && strcmp(path, own) != 0)
         ocf_reason(ocf,
-                   "its unixsocket will move. To keep it, give the parameters "
+                   PHRASES_MOVES
+                   "unixsocket will move. To keep it, give the parameters "
                    "rundir=%.*s socket_name=%s",
                    (int)(name - path), path, name + 1);
 }
