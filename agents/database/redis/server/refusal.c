@@ -5,6 +5,9 @@
 #include <string.h>
 #include <strings.h>
 
+static const char UNREADABLE[] =
+    "the server's user cannot read it: chown it to that user";
+
 /* Causes for which the server does not quote a line of its configuration. The first match
  * counts. Without `advice`, the server's own line follows the setting. */
 static const struct {
@@ -47,8 +50,12 @@ static const struct {
      "the data need a module that is not loaded"},
     {"Unknown command '", "loadmodule or rename-command",
      "the append-only file has a command that the server lacks"},
+    {"loading the DB: Permission denied", "dbfilename", UNREADABLE},
+    {"for reading: Permission denied", "appenddirname", UNREADABLE},
     {"aof-load-truncated", "aof-load-truncated",
      "the append-only file is incomplete: see the server's log"},
+    {"Can't open the append-only", "appenddirname", NULL},
+    {"Fatal error", "its data", NULL},
 };
 
 static int line_length(const char *line)
