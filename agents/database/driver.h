@@ -389,6 +389,10 @@ struct database_kind {
     pid_t (*find_unmanaged)(const struct ocf *ocf);
     int stop_signal; /* shuts such a server down cleanly, without waiting for clients */
 
+    /* Before such a server is shut down. If its data are new to the cluster, it is somebody's working database: this
+     * makes sure that the shutdown keeps them, and that a start would accept them. False, with a reason: it stays. */
+    bool (*take_over)(void *context);
+
     /* Fills in the distribution's systemd unit for the same server, if it may have one
      * (server/unit.h). May be NULL. */
     void (*name_unit)(const struct ocf *ocf, struct unit *unit);

@@ -159,7 +159,7 @@ int lifecycle_start(struct ocf *ocf)
     if (program.state == PROGRAM_STOPPED && !action_is_pacemakers())
         code = halt_find_unmanaged(ocf) ? OCF_ERR_GENERIC : OCF_SUCCESS;
     else if (program.state == PROGRAM_STOPPED)
-        code = halt_unmanaged(ocf);
+        code = halt_unmanaged(ocf, OCF_ERR_ARGS);
     if (code != OCF_SUCCESS)
         return code;
     if (lacks_server(ocf))
@@ -203,11 +203,11 @@ int lifecycle_start(struct ocf *ocf)
     return code;
 }
 
-static int stop_server(const struct ocf *ocf)
+static int stop_server(struct ocf *ocf)
 {
     int code = program_stop(ocf);
 
-    return code == OCF_SUCCESS ? halt_unmanaged(ocf) : code;
+    return code == OCF_SUCCESS ? halt_unmanaged(ocf, OCF_SUCCESS) : code;
 }
 
 int lifecycle_stop(struct ocf *ocf)
@@ -371,7 +371,8 @@ int lifecycle_demote(struct ocf *ocf)
     program_look(ocf, &program);
     demotion_explain(ocf, &program, false);
     if (program.state == PROGRAM_STOPPED)
-        return program.answered ? OCF_SUCCESS : halt_unmanaged(ocf);
+        return program.answered ? OCF_SUCCESS
+                                : halt_unmanaged(ocf, OCF_SUCCESS);
     contact_begin(&action, ocf);
     record_store_make_way(&action.store);
     result = demotion_close(&action, program.state == PROGRAM_RUNS, CHANGE_MS);

@@ -61,7 +61,7 @@ int reinit_start_empty(struct action *action)
     turn_yield(false);
     code = program_stop(action->ocf);
     if (code == OCF_SUCCESS)
-        code = halt_unmanaged(action->ocf);
+        code = halt_unmanaged(action->ocf, OCF_ERR_ARGS);
     renew_driver(action);
     if (code == OCF_SUCCESS)
         code = action->kind->set_aside(action->failover.driver_context);

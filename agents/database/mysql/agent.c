@@ -176,6 +176,18 @@ static int check(const struct ocf *ocf)
     return OCF_SUCCESS;
 }
 
+static bool take_over(void *context)
+{
+    const struct ocf *ocf = ((struct mysql_session *)context)->ocf;
+    char datadir[MYSQL_PATH_BYTES];
+
+    if (!mysql_paths_find_datadir(ocf, datadir))
+        return true;
+    const struct smallfile_dir data = mysql_user_dir(ocf, datadir);
+
+    return smallfile_exists(&data, MYSQL_JOINED) || check(ocf) == OCF_SUCCESS;
+}
+
 static const struct order_task *const orders[] = {mysql_reconfigure_tasks,
                                                   drill_tasks, NULL};
 
@@ -198,6 +210,7 @@ static const struct database_kind kind = {
     .find_unmanaged = find_unmanaged,
     .name_unit = name_unit,
     .stop_signal = SIGTERM,
+    .take_over = take_over,
     .shutdown_acknowledges = true,
     .prepare_shutdown = mysql_shutdown_prepare,
     .acks = acks,

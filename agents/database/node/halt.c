@@ -107,11 +107,31 @@ bool halt_find_unmanaged(const struct ocf *ocf)
     return pid != 0;
 }
 
-int halt_unmanaged(const struct ocf *ocf)
+static bool may_take_over(struct ocf *ocf)
+{
+    struct action action;
+
+    action_begin(&action, ocf);
+    action.database.deadline_ms = budget_action_ms(ocf, BUDGET_QUICK);
+    const bool may = action.kind->take_over(action.failover.driver_context);
+
+    action_end(&action);
+    return may;
+}
+
+int halt_unmanaged(struct ocf *ocf, int refused)
 {
     const struct database_kind *kind = ocf_kind(ocf);
     pid_t pid;
 
+    if (kind->find_unmanaged(ocf) == 0)
+        return OCF_SUCCESS;
+    if (!may_take_over(ocf)) {
+        ocf_log(ocf, LOG_WARNING,
+                "the cluster cannot take over the server that runs here, and "
+                "leaves it running");
+        return refused;
+    }
     /* The next round finds processes that a killed server has left behind. */
     while ((pid = kind->find_unmanaged(ocf)) != 0) {
         ocf_log(

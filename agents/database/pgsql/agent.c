@@ -112,6 +112,16 @@ static int check(const struct ocf *ocf)
     return code;
 }
 
+static bool take_over(void *context)
+{
+    const struct ocf *ocf = ((struct pgsql_session *)context)->ocf;
+    struct pgsql_paths paths;
+
+    return !pgsql_paths_find_data(ocf, &paths) ||
+           pgsql_paths_has(&paths, "hotwarm.origin") ||
+           check(ocf) == OCF_SUCCESS;
+}
+
 static void *enter(const struct database *database)
 {
     struct pgsql_session *session = mem_calloc(1, sizeof *session);
@@ -293,6 +303,7 @@ static const struct database_kind kind = {.driver = &pgsql_driver,
                                           .find_unmanaged = find_unmanaged,
                                           .name_unit = name_unit,
                                           .stop_signal = SIGINT,
+                                          .take_over = take_over,
                                           .acks = acks,
                                           .examine = pgsql_inventory_take,
                                           .enter = enter,

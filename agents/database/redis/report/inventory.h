@@ -8,4 +8,7 @@
 void redis_inventory_take(const struct database *database,
                           struct inventory *inventory);
 
+/* Implements database_kind.take_over. */
+bool redis_inventory_take_over(void *context);
+
 #endif
