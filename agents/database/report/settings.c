@@ -27,7 +27,7 @@ enum {
 static const char started_file[] = "settings.started";
 
 /* The pid and a hash of the files. Then, for each setting in force: the hashes of its lines and
- * of its last saved value, and a mark. */
+ * of its last saved value, a mark, and the same two hashes from before the last edit of its lines. */
 static const char saved_file[] = "settings.saved";
 
 /* AWAITED: the setting's lines have changed, and the server's value has not yet. */
@@ -361,6 +361,23 @@ static struct saved judge_saved(struct settings *settings,
     return now;
 }
 
+/*
+ * If an edit was taken back, the value that was saved before it counts again.
+ * `former` has that value and its lines, and is renewed by any other edit.
+ */
+static struct saved recall_former(struct saved now, struct saved last,
+                                  struct saved *former)
+{
+    if (now.lines == last.lines)
+        return now;
+    if (now.mark == AWAITED && now.lines == former->lines)
+        return (struct saved){former->lines, former->value,
+                              now.value == former->value ? SAVED : UNSAVED};
+    if (last.mark != AWAITED)
+        *former = last;
+    return now;
+}
+
 /* Appends the setting's line to `text`. `before` is the last saved_file. */
 static void follow_saved(struct settings *settings,
                          const struct setting *running, const char *before,
@@ -368,19 +385,27 @@ static void follow_saved(struct settings *settings,
 {
     struct saved saved = {hash_lines(settings, running->name), running->hash,
                           SAVED};
+    struct saved former = saved, last;
     char lead[NAME_BYTES + 2], *rest;
 
     const int len = snprintf(lead, sizeof lead, "\n%s ", running->name);
     const char *found = strstr(before, lead);
 
     if (found != NULL) {
-        saved.lines = strtoull(found + len, &rest, 16);
-        saved.value = strtoull(rest, &rest, 16);
-        saved.mark = *rest;
-        saved = judge_saved(settings, running, saved, edited);
+        last.lines = strtoull(found + len, &rest, 16);
+        last.value = strtoull(rest, &rest, 16);
+        last.mark = *rest;
+        former = last;
+        if (*rest != '\0' && rest[1] == ' ') {
+            former.lines = strtoull(rest + 1, &rest, 16);
+            former.value = strtoull(rest, NULL, 16);
+        }
+        saved = recall_former(judge_saved(settings, running, last, edited),
+                              last, &former);
     }
-    buf_printf(text, "%s%" PRIx64 " %" PRIx64 "%c", lead, saved.lines,
-               saved.value, saved.mark);
+    buf_printf(text, "%s%" PRIx64 " %" PRIx64 "%c %" PRIx64 " %" PRIx64, lead,
+               saved.lines, saved.value, saved.mark, former.lines,
+               former.value);
     if (saved.mark == UNSAVED)
         buf_printf(&settings->remarks, "unsaved %s\n", running->name);
 }

@@ -14,7 +14,8 @@
  *   A server that cannot tell what a restart would change has its files read instead. A
  *   setting is then pending if the files have changed it since the server's first monitor,
  *   and the server does not run with the new value. It is unsaved if the server's value has changed
- *   since then, and the files have not. The first new value after an edit of its lines counts as theirs.
+ *   since then, and the files have not. The first new value after an edit of its lines counts as theirs,
+ *   unless that edit was taken back.
  *
  * INVARIANTS (tests/ocf/run-details)
  *   A value is shown only if it is a number or a flag, or the driver calls it plain; and never
