@@ -62,15 +62,24 @@ static int begin(struct config_change *change)
     return COMMAND_UNSAFE;
 }
 
-static void take_notes(struct config_change *change)
+/* Runs config-apply or config-undo, and passes its remarks on. */
+static int change_file(struct config_change *change, const char *node,
+                       const char *task)
 {
+    const int code = config_state_task(change, node, task);
     char *copy = strdup(change->order->answers[0].output), *rest = copy;
 
     for (char *line; (line = strsep(&rest, "\n")) != NULL;) {
-        if (strcmp(strsep(&line, "\t"), "note") == 0 && line != NULL)
+        const char *key = strsep(&line, "\t");
+
+        if (line != NULL && strcmp(key, "harm") == 0)
+            change->left = report_failure(true, "%s: %s", node, line);
+        else if (line != NULL && strcmp(key, "note") == 0 &&
+                 code == COMMAND_GOOD)
             cluster_note(change->result, "%s", line);
     }
     free(copy);
+    return code;
 }
 
 static int apply(struct config_change *change, const char *node)
@@ -78,11 +87,9 @@ static int apply(struct config_change *change, const char *node)
     int code = order_note(change->order, CONFIG_OF("applied", node), "1");
 
     if (code == COMMAND_GOOD)
-        code = config_state_task(change, node, "config-apply");
-    if (code != COMMAND_GOOD)
-        return code;
-    take_notes(change);
-    return config_state_log_in(change, node, NULL);
+        code = change_file(change, node, "config-apply");
+    return code == COMMAND_GOOD ? config_state_log_in(change, node, NULL)
+                                : code;
 }
 
 static int before_restart(void *context, const char *node, bool switches)
@@ -148,7 +155,7 @@ static int undo_on(struct config_change *change, const char *node)
     struct order *order = change->order;
 
     text_plain("Putting the old file back on %s.", node);
-    int code = config_state_task(change, node, "config-undo");
+    int code = change_file(change, node, "config-undo");
     if (says(order->answers, "left"))
         change->left = report_failure(
             true, "%s: %s; take the change back with set, reset or hba", node,

@@ -9,7 +9,8 @@
  *      config-copy      prints how WORD differs from it, and replaces it unless ID is "". "back": no checks
  *      config-check     tries an edited copy. Prints the lines file, -, +, note, warning and restart
  *      config-keep      saves the file and the values in force, in STATE_DIR/RESOURCE.config
- *      config-apply     replaces the file, and changes what needs no restart. May print lines note
+ *      config-apply     replaces the file, and changes what needs no restart. May print lines note,
+ *                       and if it fails, a line harm with what no undo can repair
  *      config-confirm   after a restart: the server works with that file
  *      config-login     logs in over TCP. Prints "client", "standby" and "write", each with "ok" or why not.
  *                       If a WORD concerns PostgreSQL's archive, and that is on, also "archive"; or

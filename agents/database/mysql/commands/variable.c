@@ -1,5 +1,6 @@
 #include "agents/database/mysql/commands/variable.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "agents/database/mysql/server/config.h"
@@ -7,7 +8,6 @@
 #include "agents/database/mysql/server/paths.h"
 #include "agents/database/mysql/server/synonyms.h"
 #include "agents/database/mysql/session.h"
-#include "agents/database/order/order_task.h"
 #include "agents/database/report/settings.h"
 
 enum { OF_PLUGIN = 1, CONFLICT = 1210, ADJUSTED = 1292 };
@@ -107,15 +107,17 @@ static const char *show(struct mysql_conn *conn, const char *name)
  * passes, and only if the value has changed. With `later`, a word that
  * conflicts with another setting is added to that, and does not fail.
  */
-static int judge_warnings(struct mysql_conn *conn, const char *word,
-                          const char *before, struct argv *later)
+static void judge_warnings(struct mysql_conn *conn, const char *word,
+                           const char *before, struct argv *later,
+                           struct buf *error)
 {
     char name[CONFIG_NAME_BYTES];
     struct buf message = {0};
-    int rc = 0;
 
-    if (!mysql_conn_exec(conn, "SHOW WARNINGS"))
-        return config_task_fail("", mysql_conn_error(conn));
+    if (!mysql_conn_exec(conn, "SHOW WARNINGS")) {
+        buf_printf(error, "%s", mysql_conn_error(conn));
+        return;
+    }
     const uint64_t code = mysql_conn_number(conn, "Code");
 
     mysql_variable_name_of(word, name);
@@ -125,12 +127,11 @@ static int judge_warnings(struct mysql_conn *conn, const char *word,
     else if (code == CONFLICT || code == ADJUSTED ||
              (code == OF_PLUGIN && (!config_task_matches(REMARKED, name) ||
                                     strcmp(show(conn, name), before) == 0)))
-        rc = config_task_fail("", buf_text(&message));
+        buf_printf(error, "%s", buf_text(&message));
     else if (code == OF_PLUGIN)
         printf("note\tThe server has taken %s, with a warning: %.*s\n", name,
                (int)strcspn(buf_text(&message), "\n"), buf_text(&message));
     buf_free(&message);
-    return rc;
 }
 
 /*
@@ -166,16 +167,12 @@ static bool is_auditing(struct mysql_conn *conn, const char *name)
 }
 
 /* After a value that the plugin cannot use, the old one alone does not resume the audit. */
-static void resume_audit(struct mysql_conn *conn, const char *name,
+static bool resume_audit(struct mysql_conn *conn, const char *name,
                          const char *before)
 {
     assign(conn, name, before);
     assign(conn, AUDIT_SWITCH, "ON");
-    if (!is_auditing(conn, name))
-        order_task_say("the audit has stopped, and the old value does not "
-                       "resume it. Correct what the server's log names, and "
-                       "run on that server: SET GLOBAL %s = ON",
-                       AUDIT_SWITCH);
+    return is_auditing(conn, name);
 }
 
 static int set_one(const struct mysql_session *session, const char *word,
@@ -184,7 +181,7 @@ static int set_one(const struct mysql_session *session, const char *word,
     struct mysql_conn *conn = session->conn;
     const char *value = config_task_value_of(word);
     char name[CONFIG_NAME_BYTES], spelled[CONFIG_NAME_BYTES];
-    struct buf before = {0};
+    struct buf before = {0}, error = {0};
 
     mysql_variable_name_of(word, name);
     memcpy(spelled, name, sizeof name);
@@ -193,13 +190,20 @@ static int set_one(const struct mysql_session *session, const char *word,
     const bool audited = is_auditing(conn, name);
 
     buf_printf(&before, "%s", show(conn, name));
-    const int rc = assign(conn, spelled, value)
-                       ? judge_warnings(conn, word, buf_text(&before), later)
-                       : config_task_fail("", mysql_conn_error(conn));
+    if (assign(conn, spelled, value))
+        judge_warnings(conn, word, buf_text(&before), later, &error);
+    else
+        buf_printf(&error, "%s", mysql_conn_error(conn));
+    const int rc = error.len > 0 && config_task_fail("", buf_text(&error));
 
-    if (rc != 0 && audited && !is_auditing(conn, name))
-        resume_audit(conn, name, buf_text(&before));
+    if (rc != 0 && audited && !is_auditing(conn, name) &&
+        !resume_audit(conn, name, buf_text(&before)))
+        printf("harm\tthe audit has stopped, and the old value does not "
+               "resume it. Correct what the server's log names, and run on "
+               "that server: SET GLOBAL %s = ON\n",
+               AUDIT_SWITCH);
     buf_free(&before);
+    buf_free(&error);
     if (rc != 0)
         return rc;
     if (!follow_start(session, name))
