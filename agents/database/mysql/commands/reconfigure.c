@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "agents/database/mysql/commands/effects.h"
+#include "agents/database/mysql/commands/preview.h"
 #include "agents/database/mysql/commands/variable.h"
 #include "agents/database/mysql/server/accepted.h"
 #include "agents/database/mysql/server/account.h"
@@ -16,10 +17,6 @@
 #include "agents/database/mysql/server/user.h"
 
 enum { READ_ONLY = 1238 };
-
-#define NO_START "the server does not start with these settings: "
-
-static const char EDITED[] = "edited.cnf"; /* in the run directory */
 
 static const char GROUPS[] =
     "\\[*( )@(mysqld|?(client-)server|mariadb?(d)|galera)?(-[0-9]*)*( )\\]*";
@@ -120,14 +117,6 @@ static int look(void *context, struct config_setting *setting)
     return 0;
 }
 
-static int write_rehearsal(const struct mysql_session *session,
-                           const char *path, char rehearsal[MYSQL_PATH_BYTES])
-{
-    mysql_paths_file(session->ocf, MYSQL_IN_RUN, EDITED, rehearsal);
-    return !mysql_accepted_write_rehearsal(session, path, EDITED) &&
-           ORDER_TASK_FAIL("cannot write %s", rehearsal);
-}
-
 static int try_file(void *context, const char *path, const char *lines)
 {
     struct mysql_session *session = context;
@@ -142,7 +131,7 @@ static int try_file(void *context, const char *path, const char *lines)
     /* Only a server knows its plugins. Without one, the start that follows a copy is the rehearsal. */
     if (session->conn == NULL)
         return 0;
-    if (write_rehearsal(session, path, rehearsal) != 0)
+    if (mysql_preview_write(session, path, rehearsal) != 0)
         return 1;
     const bool mysql = !mysql_conn_is_mariadb(session->conn);
 
@@ -153,24 +142,10 @@ static int try_file(void *context, const char *path, const char *lines)
                                    error);
     unlink(rehearsal);
     argv_free(&overrides);
-    return rc != 0 && config_task_fail(NO_START, strchr(error, '[') != NULL
-                                                     ? strchr(error, '[')
-                                                     : error);
-}
-
-/* The value in the table that ends the server's help; "" for a plugin's option. */
-static void add_listed(const char *help, const char *name, struct argv *values)
-{
-    const char *table = strstr(help, "\nVariables (--variable-name=value)");
-    char row[CONFIG_NAME_BYTES + 2];
-
-    snprintf(row, sizeof row, "\n%s ", name);
-    for (char *at = row; (at = strchr(at, '_')) != NULL;)
-        *at = '-';
-    const char *found = table != NULL ? strstr(table, row) : NULL,
-               *value = found != NULL ? found + strlen(row) : "";
-
-    argv_add(values, "%.*s", (int)strcspn(value, "\n"), value);
+    return rc != 0 &&
+           config_task_fail(MYSQL_PREVIEW_NO_START, strchr(error, '[') != NULL
+                                                        ? strchr(error, '[')
+                                                        : error);
 }
 
 /* Each of the two values is valid alone. */
@@ -178,15 +153,15 @@ static int check_format(const char *help)
 {
     struct argv values = {0};
 
-    add_listed(help, "binlog_format", &values);
-    add_listed(help, "transaction_isolation", &values);
+    mysql_preview_add(help, "binlog_format", &values);
+    mysql_preview_add(help, "transaction_isolation", &values);
     const int rc =
-        config_task_matches("*( )STATEMENT", values.words[0]) &&
-        config_task_matches("*( )READ-*", values.words[1]) &&
+        config_task_matches("STATEMENT", values.words[0]) &&
+        config_task_matches("READ-*", values.words[1]) &&
         ORDER_TASK_FAIL(
             "InnoDB would take no writes with binlog_format=STATEMENT and "
             "transaction_isolation=%s: set binlog_format=ROW",
-            values.words[1] + strspn(values.words[1], " "));
+            values.words[1]);
 
     argv_free(&values);
     return rc;
@@ -197,8 +172,8 @@ static int check_capacity(const char *help)
 {
     struct argv values = {0};
 
-    add_listed(help, "innodb_io_capacity", &values);
-    add_listed(help, "innodb_io_capacity_max", &values);
+    mysql_preview_add(help, "innodb_io_capacity", &values);
+    mysql_preview_add(help, "innodb_io_capacity_max", &values);
     const uintmax_t wanted = strtoull(values.words[0], NULL, 10),
                     most = strtoull(values.words[1], NULL, 10);
 
@@ -214,19 +189,15 @@ static int foresee(void *context, const char *path, const struct argv *names,
                    struct argv *values)
 {
     const struct mysql_session *session = context;
-    char rehearsal[MYSQL_PATH_BYTES], line[LAUNCH_LINE_MAX],
-        word[CONFIG_NAME_BYTES + 16];
+    char line[LAUNCH_LINE_MAX], word[CONFIG_NAME_BYTES + 16];
     struct buf help = {0};
-    int rc = write_rehearsal(session, path, rehearsal);
+    int rc = 0;
 
     for (size_t i = 0; rc == 0 && i < names->count; i++) {
         snprintf(word, sizeof word, "option '%s': ", names->words[i]);
         buf_reset(&help);
-        rc = mysql_config_list(session->ocf,
-                               !mysql_conn_is_mariadb(session->conn), rehearsal,
-                               word, &help, line);
-        if (rc != 0)
-            config_task_fail(NO_START, line);
+        if (mysql_preview_list(session, path, word, &help, line) != 0)
+            rc = 1;
         else if (strstr(line, word) != NULL)
             rc = config_task_fail("", strstr(line, word));
         else if (config_task_matches("@(binlog_format|transaction_isolation)",
@@ -235,9 +206,8 @@ static int foresee(void *context, const char *path, const struct argv *names,
         else if (config_task_matches("innodb_io_capacity?(_max)",
                                      names->words[i]))
             rc = check_capacity(buf_text(&help));
-        add_listed(buf_text(&help), names->words[i], values);
+        mysql_preview_add(buf_text(&help), names->words[i], values);
     }
-    unlink(rehearsal);
     buf_free(&help);
     return rc;
 }
@@ -249,7 +219,7 @@ static int confirm(void *context)
         mysql_accepted_is_in_use(((struct mysql_session *)context)->ocf, &why);
 
     if (fails)
-        config_task_fail(NO_START, buf_text(&why));
+        config_task_fail(MYSQL_PREVIEW_NO_START, buf_text(&why));
     buf_free(&why);
     return fails;
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/database/mysql/commands/preview.h"
 #include "agents/database/mysql/server/config.h"
 #include "agents/database/mysql/server/option_files.h"
 #include "agents/database/mysql/server/paths.h"
@@ -134,30 +135,56 @@ static void judge_warnings(struct mysql_conn *conn, const char *word,
     buf_free(&message);
 }
 
-/*
- * After a reset, a start reads the last line that remains for the variable,
- * under either of its names. Returns that line's value, and sets `name` to its
- * name. NULL: there is none.
- */
-static const char *find_remaining(const struct ocf *ocf,
-                                  char name[CONFIG_NAME_BYTES])
+/* The last option of the files that sets the variable, under either of its names; or NULL. */
+static const char *find_last(const struct ocf *ocf, const char *name)
 {
     static const char *const synonyms[] = {MYSQL_SYNONYMS, NULL};
     const struct argv *options =
         &mysql_config_read(ocf, MYSQL_CONFIG_ASK_MS)->options;
-    const char *family = settings_family_of(synonyms, name);
-    char found[CONFIG_NAME_BYTES];
+    char pattern[CONFIG_NAME_BYTES + 32], found[CONFIG_NAME_BYTES];
 
+    snprintf(pattern, sizeof pattern, "?(skip_|disable_|enable_)%s",
+             settings_family_of(synonyms, name));
     for (size_t i = options->count; i-- > 0;) {
-        const char *value = config_task_value_of(options->words[i]);
-
         mysql_variable_name_of(options->words[i], found);
-        if (config_task_matches(family, found)) {
-            memcpy(name, found, sizeof found);
-            return value != NULL ? value : "ON";
-        }
+        if (config_task_matches(pattern, found))
+            return options->words[i];
     }
     return NULL;
+}
+
+/*
+ * After a reset, a start reads the last line that remains for the variable. Adds
+ * that line's value, if there is one, and sets `name` to its name. Only the
+ * server knows what a line without a value means: log_warnings counts up.
+ */
+static int find_remaining(const struct mysql_session *session,
+                          char name[CONFIG_NAME_BYTES], struct argv *value)
+{
+    const char *option = find_last(session->ocf, name);
+    char line[LAUNCH_LINE_MAX];
+    struct buf help = {0};
+    struct argv listed = {0};
+
+    if (option == NULL)
+        return 0;
+    if (config_task_value_of(option) != NULL) {
+        mysql_variable_name_of(option, name);
+        argv_add(value, "%s", config_task_value_of(option));
+        return 0;
+    }
+    const int rc = mysql_preview_list(
+        session, mysql_option_files_main(session->ocf), "[ERROR]", &help, line);
+
+    mysql_preview_add(buf_text(&help), name, &listed);
+    if (*listed.words[0] != '\0')
+        argv_add(value, "%s", listed.words[0]);
+    else
+        argv_add(value, "%d",
+                 !config_task_matches("?(loose?)@(skip|disable)?*", option));
+    argv_free(&listed);
+    buf_free(&help);
+    return rc;
 }
 
 static bool is_auditing(struct mysql_conn *conn, const char *name)
@@ -182,11 +209,16 @@ static int set_one(const struct mysql_session *session, const char *word,
     const char *value = config_task_value_of(word);
     char name[CONFIG_NAME_BYTES], spelled[CONFIG_NAME_BYTES];
     struct buf before = {0}, error = {0};
+    struct argv remaining = {0};
 
     mysql_variable_name_of(word, name);
     memcpy(spelled, name, sizeof name);
-    if (value == NULL)
-        value = find_remaining(session->ocf, spelled);
+    if (value == NULL && find_remaining(session, spelled, &remaining) != 0) {
+        argv_free(&remaining);
+        return 1;
+    }
+    if (remaining.count > 0)
+        value = remaining.words[0];
     const bool audited = is_auditing(conn, name);
 
     buf_printf(&before, "%s", show(conn, name));
@@ -204,6 +236,7 @@ static int set_one(const struct mysql_session *session, const char *word,
                AUDIT_SWITCH);
     buf_free(&before);
     buf_free(&error);
+    argv_free(&remaining);
     if (rc != 0)
         return rc;
     if (!follow_start(session, name))
