@@ -1,6 +1,7 @@
 #include "agents/database/mysql/commands/variable.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "agents/database/mysql/commands/preview.h"
@@ -102,6 +103,13 @@ static const char *show(struct mysql_conn *conn, const char *name)
     return mysql_conn_text(conn, "value");
 }
 
+bool mysql_variable_is_near(const char *wanted, const char *got)
+{
+    const double number = atof(wanted) * (double)mysql_variable_unit_of(wanted);
+
+    return number > 0 && atof(got) > number * 0.9 && atof(got) < number * 1.1;
+}
+
 /*
  * Judges the warnings of an assignment. A plugin has one code for a failure and
  * for a remark, and may show the new value after either. So only a known remark
@@ -109,8 +117,8 @@ static const char *show(struct mysql_conn *conn, const char *name)
  * conflicts with another setting is added to that, and does not fail.
  */
 static void judge_warnings(struct mysql_conn *conn, const char *word,
-                           const char *before, struct argv *later,
-                           struct buf *error)
+                           const char *value, const char *before,
+                           struct argv *later, struct buf *error)
 {
     char name[CONFIG_NAME_BYTES];
     struct buf message = {0};
@@ -125,6 +133,9 @@ static void judge_warnings(struct mysql_conn *conn, const char *word,
     buf_printf(&message, "%s", mysql_conn_text(conn, "Message"));
     if (code == CONFLICT && later != NULL)
         argv_add(later, "%s", word);
+    else if (code == ADJUSTED && value != NULL &&
+             mysql_variable_is_near(value, show(conn, name)))
+        printf("note\tThe server rounds %s to %s.\n", name, show(conn, name));
     else if (code == CONFLICT || code == ADJUSTED ||
              (code == OF_PLUGIN && (!config_task_matches(REMARKED, name) ||
                                     strcmp(show(conn, name), before) == 0)))
@@ -223,7 +234,7 @@ static int set_one(const struct mysql_session *session, const char *word,
 
     buf_printf(&before, "%s", show(conn, name));
     if (assign(conn, spelled, value))
-        judge_warnings(conn, word, buf_text(&before), later, &error);
+        judge_warnings(conn, word, value, buf_text(&before), later, &error);
     else
         buf_printf(&error, "%s", mysql_conn_error(conn));
     const int rc = error.len > 0 && config_task_fail("", buf_text(&error));

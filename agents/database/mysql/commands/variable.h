@@ -10,8 +10,11 @@ void mysql_variable_name_of(const char *line, char name[CONFIG_NAME_BYTES]);
 /* The factor of a size such as 64M; 0 for any other text. */
 uint64_t mysql_variable_unit_of(const char *value);
 
+/* Whether the server has at most rounded that size, as it does to whole blocks. False for any other text. */
+bool mysql_variable_is_near(const char *wanted, const char *got);
+
 /* The `set` of config_task.h. The files must have the change already. It fails if the server keeps or
- * chooses another value. */
+ * chooses another value, other than by rounding. */
 int mysql_variable_set(void *session, const struct argv *words);
 
 #endif
