@@ -489,8 +489,9 @@ static const char *recall(struct job *job)
 
 static int confirm(struct job *job)
 {
-    return job->driver->confirm != NULL ? job->driver->confirm(job->context)
-                                        : 0;
+    return job->driver->confirm != NULL
+               ? job->driver->confirm(job->context, job->words)
+               : 0;
 }
 
 /* Whether a word after this one names the present setting too. */

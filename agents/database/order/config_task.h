@@ -92,7 +92,7 @@ struct config_driver {
      * accept one only together with another. */
     int (*set)(void *context, const struct argv *words);
     int (*reload)(void *context);
-    int (*confirm)(void *context);
+    int (*confirm)(void *context, const char *const *words);
 };
 
 int config_task_run(const struct order_call *call,

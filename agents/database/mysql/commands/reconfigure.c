@@ -212,15 +212,45 @@ static int foresee(void *context, const char *path, const struct argv *names,
     return rc;
 }
 
-static int confirm(void *context)
+/* A start lowers what the system does not grant, such as open files, with only a line in its log. */
+static int check_granted(struct mysql_conn *conn, const char *const *words)
 {
+    const char *wanted = NULL;
+    char name[CONFIG_NAME_BYTES], other[CONFIG_NAME_BYTES];
+
+    mysql_variable_name_of(*words, name);
+    for (; *words != NULL; words++) {
+        mysql_variable_name_of(*words, other);
+        if (strcmp(other, name) == 0)
+            wanted = config_task_value_of(*words);
+    }
+    if (wanted == NULL ||
+        !mysql_conn_exec(conn, "SHOW GLOBAL VARIABLES WHERE Variable_name = %s",
+                         mysql_conn_quote(conn, name)))
+        return 0;
+    const char *got = mysql_conn_text(conn, "Value");
+
+    return mysql_variable_unit_of(got) == 1 &&
+           atof(got) < atof(wanted) * (double)mysql_variable_unit_of(wanted) &&
+           !mysql_variable_is_near(wanted, got) &&
+           ORDER_TASK_FAIL(
+               "the server has started with %s=%s instead of %s: "
+               "set at most that, or first raise the limit that its "
+               "log names, such as LimitNOFILE of its systemd unit",
+               name, got, wanted);
+}
+
+static int confirm(void *context, const char *const *words)
+{
+    const struct mysql_session *session = context;
     struct buf why = {0};
-    const bool fails =
-        mysql_accepted_is_in_use(((struct mysql_session *)context)->ocf, &why);
+    bool fails = mysql_accepted_is_in_use(session->ocf, &why);
 
     if (fails)
         config_task_fail(MYSQL_PREVIEW_NO_START, buf_text(&why));
     buf_free(&why);
+    for (; !fails && *words != NULL; words++)
+        fails = check_granted(session->conn, words) != 0;
     return fails;
 }
 

@@ -219,11 +219,12 @@ static int reload(void *context)
 }
 
 /* Only a running server judges the settings of its libraries. */
-static int confirm(void *context)
+static int confirm(void *context, const char *const *words)
 {
     struct pgsql_session *session = context;
     char why[PGSQL_CONN_WHY_BYTES];
 
+    (void)words;
     if (!pgsql_conn_query(
             session->conn,
             "SELECT s.name, current_database() FROM (VALUES (1)) v LEFT JOIN "

@@ -372,11 +372,12 @@ static int set(void *context, const struct argv *words)
     return !done && config_task_fail("", redis->conn->error);
 }
 
-static int confirm(void *context)
+static int confirm(void *context, const char *const *words)
 {
     const struct redis_session *redis = context;
     char text[RUN_DIR_NOTE_BYTES], fault[REDIS_CONFIG_WHY_BYTES];
 
+    (void)words;
     if (*run_dir_read_note(redis->ocf, REDIS_NOTE_COPY, text) == '\0')
         return 0;
     redis_accepted_judge(redis->ocf, false, fault);
