@@ -86,16 +86,21 @@ int config_task_fail(const char *lead, const char *message)
     return 1;
 }
 
-static struct config_setting *take(struct job *job, const char *word)
+void config_task_free_setting(struct config_setting *setting)
 {
-    struct config_setting *setting = &job->setting;
-
     buf_free(&setting->running);
     buf_free(&setting->place);
     buf_free(&setting->refusal);
     buf_free(&setting->remedy);
     buf_free(&setting->warning);
     buf_free(&setting->notes);
+}
+
+static struct config_setting *take(struct job *job, const char *word)
+{
+    struct config_setting *setting = &job->setting;
+
+    config_task_free_setting(setting);
     *setting = (struct config_setting){.value = config_task_value_of(word)};
     job->driver->name_of(word, setting->name);
     return setting;
@@ -405,16 +410,15 @@ static int try_values(struct job *job, const char *path, const char *text)
     return rc;
 }
 
-static int try_text(struct job *job, const char *text)
+static int try_text(struct job *job, const char *text, const char *const *words)
 {
     char path[PATH_MAX + sizeof REHEARSAL];
 
     snprintf(path, sizeof path, "%s" REHEARSAL, job->file.real);
-    const int rc =
-        config_file_write(&job->file, REHEARSAL, text) != 0 ||
-        job->driver->try_file(job->context, path,
-                              job->rules ? NULL : buf_text(&job->added)) != 0 ||
-        (job->names.count > 0 && try_values(job, path, text) != 0);
+    const int rc = config_file_write(&job->file, REHEARSAL, text) != 0 ||
+                   job->driver->try_file(job->context, path,
+                                         job->rules ? NULL : words) != 0 ||
+                   (job->names.count > 0 && try_values(job, path, text) != 0);
     config_file_write(&job->file, REHEARSAL, NULL);
     return rc;
 }
@@ -444,7 +448,7 @@ static int check(struct job *job)
         puts("note\tThe first rule that matches counts. --first puts this one "
              "before the others.");
     return config_file_print_difference(&job->file, text) != 0 ||
-           try_text(job, text) != 0;
+           try_text(job, text, job->words) != 0;
 }
 
 static int keep(struct job *job)
@@ -597,7 +601,7 @@ static int copy(struct job *job)
     if (!job->rules && strcmp(job->id, "back") != 0 &&
         (check_places(job, before, *job->words) != 0 ||
          check_places(job, *job->words, before) != 0 ||
-         try_text(job, *job->words) != 0))
+         try_text(job, *job->words, (const char *const[]){NULL}) != 0))
         return 1;
     if (*job->id == '\0' || strcmp(before, *job->words) == 0)
         return 0;
@@ -653,7 +657,7 @@ int config_task_run(const struct order_call *call,
     const int rc = run(&job, strchr(call->name, '-') + 1);
     if (rc != 0 && *call->database->trouble != '\0')
         order_task_say("%s", call->database->trouble);
-    take(&job, "");
+    config_task_free_setting(&job.setting);
     buf_free(&job.file.text);
     buf_free(&job.edited);
     buf_free(&job.added);

@@ -48,6 +48,8 @@ struct config_setting {
         rereads; /* the same value again makes the server read that file again */
 };
 
+void config_task_free_setting(struct config_setting *setting);
+
 /* Sets the refusal for one of the agent's settings. `parameters` has " SETTING=PARAMETER " for those that a
  * parameter of the resource sets. */
 void config_task_refuse_agents(struct config_setting *setting,
@@ -78,8 +80,8 @@ struct config_driver {
     int (*look)(void *context, struct config_setting *setting);
 
     /* `path` is the edited copy: the file's path and a suffix with one dot.
-     * `lines` are the new ones; NULL for rules. With "", it may lack a connection. */
-    int (*try_file)(void *context, const char *path, const char *lines);
+     * `words` are the change; NULL for rules. With none, it may lack a connection. */
+    int (*try_file)(void *context, const char *path, const char *const *words);
 
     /* Adds a line to `values` for each name: what a start with that copy would read, in any spelling. */
     int (*foresee)(void *context, const char *path, const struct argv *names,

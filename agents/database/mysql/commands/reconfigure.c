@@ -117,14 +117,43 @@ static int look(void *context, struct config_setting *setting)
     return 0;
 }
 
-static int try_file(void *context, const char *path, const char *lines)
+/* The value that counts after a reset has the effects of one that is set. */
+static int warn_of_resets(struct mysql_session *session, const char *path,
+                          const char *const *words)
+{
+    char line[LAUNCH_LINE_MAX];
+    struct buf help = {0};
+    struct argv values = {0};
+    int rc = 0;
+
+    for (; rc == 0 && *words != NULL; words++) {
+        struct config_setting setting = {.value = NULL};
+
+        if (config_task_value_of(*words) != NULL)
+            continue;
+        if (help.len == 0)
+            rc = mysql_preview_list(session, path, "[ERROR]", &help, line);
+        mysql_variable_name_of(*words, setting.name);
+        mysql_preview_add(buf_text(&help), setting.name, &values);
+        setting.value = values.words[values.count - 1];
+        if (*setting.value != '\0')
+            rc = look(session, &setting);
+        if (setting.warning.len > 0)
+            printf("warning\t%s\n", buf_text(&setting.warning));
+        config_task_free_setting(&setting);
+    }
+    argv_free(&values);
+    buf_free(&help);
+    return rc;
+}
+
+static int try_file(void *context, const char *path, const char *const *words)
 {
     struct mysql_session *session = context;
     char rehearsal[MYSQL_PATH_BYTES], error[LAUNCH_LINE_MAX];
     struct argv overrides = {0};
     int rc = ETIMEDOUT;
 
-    (void)lines;
     if (session->conn == NULL)
         session->conn =
             mysql_login_peek(session->ocf, session->database->deadline_ms);
@@ -142,10 +171,11 @@ static int try_file(void *context, const char *path, const char *lines)
                                    error);
     unlink(rehearsal);
     argv_free(&overrides);
-    return rc != 0 &&
-           config_task_fail(MYSQL_PREVIEW_NO_START, strchr(error, '[') != NULL
-                                                        ? strchr(error, '[')
-                                                        : error);
+    if (rc != 0)
+        return config_task_fail(MYSQL_PREVIEW_NO_START,
+                                strchr(error, '[') != NULL ? strchr(error, '[')
+                                                           : error);
+    return warn_of_resets(session, path, words);
 }
 
 /* Each of the two values is valid alone. */

@@ -171,7 +171,7 @@ static int look(void *context, struct config_setting *setting)
     return 0;
 }
 
-static int try_file(void *context, const char *path, const char *lines)
+static int try_file(void *context, const char *path, const char *const *words)
 {
     const struct pgsql_session *session = context;
     const struct pgsql_paths *paths = &session->paths;
@@ -179,7 +179,7 @@ static int try_file(void *context, const char *path, const char *lines)
     struct argv argv = {0};
 
     ARGV_ADD(&argv, "hotwarm-postgresql",
-             lines != NULL ? "try_edited" : "try_rules", paths->bin,
+             words != NULL ? "try_edited" : "try_rules", paths->bin,
              paths->data, paths->config, path);
     argv_add_text(&argv, ocf_text(paths->ocf, PGSQL_START_OPT));
     const int rc =
@@ -189,7 +189,7 @@ static int try_file(void *context, const char *path, const char *lines)
         return rc;
     snprintf(present, sizeof present, "%.*s", (int)(strrchr(path, '.') - path),
              path);
-    return lines != NULL ? pgsql_effects_check_settings(session, path, present)
+    return words != NULL ? pgsql_effects_check_settings(session, path, present)
                          : pgsql_effects_check_rules(session, path, present);
 }
 

@@ -302,12 +302,12 @@ static int check_data_fit(const struct redis_session *redis, const char *path)
                            (uintmax_t)(needed >> 20) + 1);
 }
 
-static int try_file(void *context, const char *path, const char *lines)
+static int try_file(void *context, const char *path, const char *const *words)
 {
     const struct redis_session *redis = context;
     char fault[REDIS_CONFIG_WHY_BYTES];
 
-    (void)lines;
+    (void)words;
     if (!redis_accepted_try(redis->ocf, path, redis->database->deadline_ms,
                             fault))
         return config_task_fail(NO_START, fault);
