@@ -523,6 +523,8 @@ static int set(struct job *job, const char *kept)
         if (kept != NULL)
             kept = strchr(kept, '\0') + 1;
         rc = look(job, kept != NULL ? kept : *word);
+        /* The old content of such a file is gone, and the new one may be what has failed. */
+        setting->rereads &= kept == NULL;
         if (rc == 0 && setting->known && !setting->restarts &&
             !is_in_force(setting) && !is_repeated(job, word))
             argv_add(&words, "%s%s", setting->name,

@@ -99,10 +99,14 @@ static int look(void *context, struct config_setting *setting)
     buf_printf(&setting->running, "%s", mysql_conn_text(conn, "Value"));
     setting->known = *mysql_conn_text(conn, "Variable_name") != '\0' ||
                      config_task_matches(ONLY_OPTIONS, setting->name);
+    setting->rereads =
+        config_task_matches(MYSQL_VARIABLE_TLS_FILES, setting->name) &&
+        setting->value != NULL && *setting->value != '\0' &&
+        strcmp(setting->value, buf_text(&setting->running)) == 0;
     /* The statement changes nothing, and fails in another way for one that is only global. MariaDB counts
      * each user's connections only if it has started with a limit. */
     setting->restarts =
-        setting->known &&
+        setting->known && !setting->rereads &&
         (strcmp(mysql_conn_text(conn, "Variable_name"), setting->name) != 0 ||
          config_task_matches(AT_START, setting->name) ||
          (setting->value == NULL &&

@@ -256,13 +256,39 @@ static int set_one(const struct mysql_session *session, const char *word,
     return 0;
 }
 
+/* If one of the files has a new name, they may not fit together before the restart. */
+static int reread_tls(const struct mysql_session *session, const char *name)
+{
+    static const char *const pair[] = {"ssl_cert", "ssl_key"};
+    struct mysql_conn *conn = session->conn;
+    char path[MYSQL_PATH_BYTES];
+
+    for (size_t i = 0; i < sizeof pair / sizeof pair[0]; i++) {
+        if (mysql_paths_option(session->ocf, pair[i], path) &&
+            strcmp(path, show(conn, pair[i])) != 0)
+            return 0;
+    }
+    if (!mysql_conn_exec(conn, "%s",
+                         mysql_conn_is_mariadb(conn)
+                             ? "FLUSH LOCAL SSL"
+                             : "ALTER INSTANCE RELOAD TLS"))
+        return config_task_fail("", mysql_conn_error(conn));
+    settings_note_applied(session->ocf, name);
+    return 0;
+}
+
 int mysql_variable_set(void *session, const struct argv *words)
 {
+    char name[CONFIG_NAME_BYTES];
     struct argv later = {0};
     int rc = 0;
 
-    for (size_t i = 0; rc == 0 && i < words->count; i++)
-        rc = set_one(session, words->words[i], &later);
+    for (size_t i = 0; rc == 0 && i < words->count; i++) {
+        mysql_variable_name_of(words->words[i], name);
+        rc = config_task_matches(MYSQL_VARIABLE_TLS_FILES, name)
+                 ? reread_tls(session, name)
+                 : set_one(session, words->words[i], &later);
+    }
     for (size_t i = 0; rc == 0 && i < later.count; i++)
         rc = set_one(session, later.words[i], NULL);
     argv_free(&later);

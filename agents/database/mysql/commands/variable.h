@@ -4,6 +4,9 @@
 
 #include "agents/database/order/config_task.h"
 
+/* A running server cannot take other names for these, but it can read them again. */
+#define MYSQL_VARIABLE_TLS_FILES "ssl_@(ca|cert|crl|key)"
+
 /* The variable that a line of an option file sets. */
 void mysql_variable_name_of(const char *line, char name[CONFIG_NAME_BYTES]);
 
