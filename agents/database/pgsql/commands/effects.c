@@ -89,6 +89,14 @@ static const struct effect {
      "SELECT regexp_split_to_table(current_setting('shared_preload_libraries'"
      "), '[\", ]+') EXCEPT SELECT regexp_split_to_table(v || ',', '[\", ]+')",
      "no longer loads", false},
+    {"ssl_ca_file",
+     "SELECT DISTINCT unnest(user_name) FROM pg_hba_file_rules WHERE v = '' "
+     "AND "
+     "(auth_method = 'cert' OR options::text ~ 'clientcert=') AND user_name[1] "
+     "!~ '^hotwarm'",
+     "is needed by the rules of pg_hba.conf that demand a certificate of these "
+     "users",
+     true},
     {"ssl",
      "SELECT DISTINCT unnest(user_name) FROM pg_hba_file_rules WHERE type = "
      "'hostssl' AND auth_method <> 'reject' AND user_name[1] !~ '^hotwarm' "
@@ -215,23 +223,26 @@ int pgsql_effects_check_settings(const struct pgsql_session *session,
 
 /* --- rules --- */
 
-/* Takes the path. A line with quotes, a continuation or an inclusion is `vague`. */
+/* Takes the path. A line with quotes, a continuation or an inclusion is `vague`. Without TLS,
+ * hostssl matches nobody. */
 #define RULES                                                                  \
     "WITH rule AS (SELECT n, f[1] AS type, string_to_array(f[2], ',') AS "     \
     "dbs, string_to_array(f[3], ',') AS users, f[4] AS address, CASE WHEN "    \
     "f[4] ~ '^[0-9a-fA-F:.]+/[0-9]+$' AND NOT vague THEN f[4]::inet END AS "   \
     "net, f[4 + (f[1] <> 'local')::int] = 'reject' AND NOT vague AS rejects, " \
-    "f, vague FROM "                                                           \
+    "f[1] = 'hostssl' AND array_to_string(f[5:], ' ') ~ '(^| )(cert( "         \
+    "|$)|clientcert=)' AS certifies, f, vague FROM "                           \
     "regexp_split_to_table(encode(pg_read_binary_file(%s), 'escape'), '\\n') " \
     "WITH ORDINALITY t (line, n), btrim(regexp_replace(line, '#.*', ''), "     \
     "E' \\t\\r') bare, regexp_split_to_array(bare, '\\s+') f, textregexeq("    \
-    "bare, '[\"\\\\]|,\\s|^include') vague WHERE bare ~ "                      \
+    "bare, '[\"\\\\]|,\\s|^include') vague WHERE (bare ~ "                     \
     "'^(host|local|include)' OR "                                              \
-    "vague) "
+    "vague) AND (f[1] <> 'hostssl' OR current_setting('ssl')::bool)) "
 
 /* Whether a rule may admit the client `c` before one certainly rejects it. */
 #define ADMITTED                                                               \
-    "coalesce((SELECT NOT coalesce(rejects, false) FROM rule WHERE type !~ "   \
+    "coalesce((SELECT NOT coalesce(rejects OR certifies AND c.uncertified, "   \
+    "false) FROM rule WHERE type !~ "                                          \
     "CASE WHEN c.address IS NULL THEN '^host' ELSE '^local' END AND (vague "   \
     "OR "                                                                      \
     "CASE WHEN rejects THEN type IN ('host', 'local') AND dbs && "             \
@@ -254,10 +265,12 @@ static bool ask(struct pgsql_conn *conn, const char *path)
         "name, "
         "db, coalesce(host(address), 'the socket')), ', ') FROM (SELECT "
         "usename::text, datname::text, "
-        "client_addr FROM pg_stat_activity WHERE backend_type = 'client "
+        "client_addr, ssl AND client_dn IS NULL FROM pg_stat_activity JOIN "
+        "pg_stat_ssl USING (pid) WHERE backend_type = 'client "
         "backend' AND (client_addr IS NOT NULL OR usename <> session_user AND "
         "usesysid <> 10) AND usename !~ '^hotwarm' AND "
-        "application_name !~ '^hotwarm') c (name, db, address) WHERE "
+        "application_name !~ '^hotwarm') c (name, db, address, uncertified) "
+        "WHERE "
         "NOT " ADMITTED ") AS refused, coalesce((SELECT NOT coalesce(rejects, "
         "false) FROM rule WHERE type <> 'local' AND rejects IS NOT TRUE OR "
         "type = 'host' AND dbs = "
@@ -288,6 +301,21 @@ static void name_old_hashes(struct pgsql_conn *conn, const char *path,
                pgsql_conn_text(conn, "list"));
 }
 
+/* The server loads such a rule, and then refuses each client that it matches. */
+static bool adds_unverifiable(struct pgsql_conn *conn, const char *path,
+                              const char *present)
+{
+    char quoted[2][2 * PATH_MAX + 64];
+
+    return PGSQL_CONN_HOLDS(
+        conn,
+        "current_setting('ssl_ca_file') = '' AND EXISTS ((" RULES
+        "SELECT f FROM rule WHERE certifies) EXCEPT (" RULES
+        "SELECT f FROM rule))",
+        pgsql_conn_quote(path, quoted[0]),
+        pgsql_conn_quote(present, quoted[1]));
+}
+
 int pgsql_effects_check_rules(const struct pgsql_session *session,
                               const char *path, const char *present)
 {
@@ -295,6 +323,11 @@ int pgsql_effects_check_rules(const struct pgsql_session *session,
     const bool admitted =
         ask(conn, present) && pgsql_conn_number(conn, "admits") == 1;
 
+    if (adds_unverifiable(conn, path, present))
+        return ORDER_TASK_FAIL(
+            "a rule that demands a certificate would lock out "
+            "its clients, because the server has no authority "
+            "to verify it: first set ssl_ca_file");
     if (!ask(conn, path))
         return ORDER_TASK_FAIL("cannot compare the rules with the clients: %s",
                                pgsql_conn_error(conn));
