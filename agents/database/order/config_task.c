@@ -560,13 +560,42 @@ static int change(struct job *job, bool undoes)
            (!undoes && driver->reload != NULL && confirm(job) != 0);
 }
 
-static bool has_line(const char *text, const char *line)
+/* Appends the line's value, without quotes, a comment or a last slash. */
+static void add_value(const char *line, struct buf *value)
 {
-    for (const char *at = text; (at = strstr(at, line)) != NULL; at++) {
-        if ((at == text || at[-1] == '\n') && strcspn(at, "\n") == strlen(line))
-            return true;
+    line += strcspn(line, " \t=");
+    line += strspn(line, " \t=");
+    const char quote[] = {*line == '"' || *line == '\'' ? *line++ : '#', 0};
+    size_t len = strcspn(line, quote);
+
+    while (len > 0 && strchr(" \t\r/", line[len - 1]) != NULL)
+        len--;
+    buf_printf(value, "%.*s", (int)len, line);
+}
+
+/* Whether `text` has that line, in any spelling. Redis' CONFIG REWRITE adds quotes, for example. */
+static bool has_line(const struct job *job, const char *text, const char *line)
+{
+    char name[CONFIG_NAME_BYTES];
+    struct buf wanted = {0}, value = {0};
+    struct argv lines = {0};
+    bool found = false;
+
+    add_value(line, &wanted);
+    config_file_split(text, &lines);
+    for (size_t i = 0; !found && i < lines.count; i++) {
+        const char *other = lines.words[i] + strspn(lines.words[i], " \t");
+
+        job->driver->name_of(other, name);
+        buf_reset(&value);
+        add_value(other, &value);
+        found = strcmp(name, job->setting.name) == 0 &&
+                strcmp(buf_text(&value), buf_text(&wanted)) == 0;
     }
-    return false;
+    argv_free(&lines);
+    buf_free(&wanted);
+    buf_free(&value);
+    return found;
 }
 
 /* Fails for a line that `other` lacks, and that says where the node's own files are. */
@@ -577,14 +606,16 @@ static int check_places(struct job *job, const char *text, const char *other)
 
     config_file_split(text, &lines);
     for (size_t i = 0; rc == 0 && i < lines.count; i++) {
-        const char *line = lines.words[i],
-                   *name = take(job, line + strspn(line, " \t"))->name;
+        const char *line = lines.words[i] + strspn(lines.words[i], " \t"),
+                   *name = take(job, line)->name;
 
         if (config_task_matches("@(*dir?(name)|*@(data|undo)_directory|*[bd]"
                                 "filename|*_file_path|hba_file|@(log_bin|relay_"
                                 "log)?(_index)|log_basename|appendonly)",
                                 name) &&
-            !has_line(other, line))
+            !config_task_matches("@(*tmpdir|include_dir|*cert-dir|*crl_dir)",
+                                 name) &&
+            !has_line(job, other, line))
             rc = ORDER_TASK_FAIL("%s differs from the primary's, and the "
                                  "node's data depend on it: use set instead",
                                  name);
