@@ -1,5 +1,6 @@
 #include "tools/restart/restart_losses.h"
 
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -25,6 +26,44 @@ static void list_left_behind(const struct group *group, struct buf *names)
                           restart_check_choose_successor(group), name))
             buf_printf(names, "%s%s", names->len > 0 ? ", " : "", name);
     }
+}
+
+static bool is_listed(const char *list, const char *name)
+{
+    char pattern[160];
+
+    snprintf(pattern, sizeof pattern, "?(*, )%s?(, *)", name);
+    return fnmatch(pattern, list, FNM_EXTMATCH) == 0;
+}
+
+/* Such as values of ALTER SYSTEM. A pending setting is about to change, and so is a server's version.
+ * Redis' accounts are no setting. */
+static void list_differing(const struct group *group, const char *named,
+                           struct buf *names)
+{
+    const json_t *successor = restart_check_choose_successor(group);
+    json_t *found = json_object();
+
+    reports_add_differences(group, found);
+    TREE_EACH (setting, found, "differences") {
+        const char *name = tree_get_text(setting, "name");
+        const json_t *ours = tree_find(setting, "values", "node",
+                                       tree_get_text(group->primary, "node")),
+                     *theirs = tree_find(setting, "values", "node",
+                                         tree_get_text(successor, "node"));
+
+        if (ours != NULL && theirs != NULL &&
+            !tree_is(ours, "text", tree_get_text(theirs, "text")) &&
+            !lines_has_word(tree_get_text(successor, "pending_settings"),
+                            name) &&
+            !lines_has_word(tree_get_text(group->primary, "pending_settings"),
+                            name) &&
+            !is_listed(named, name) &&
+            fnmatch("@(accounts|?(server_|innodb_)version*)", name,
+                    FNM_EXTMATCH) != 0)
+            buf_printf(names, "%s%s", names->len > 0 ? ", " : "", name);
+    }
+    json_decref(found);
 }
 
 /* Their owners have chosen that, so a note suffices. */
@@ -87,6 +126,7 @@ static bool note_settings(const struct group *group)
 
     reports_list_unsaved(group, &unsaved);
     list_left_behind(group, &left);
+    list_differing(group, buf_text(&unsaved), &left);
     const bool loses = unsaved.len + left.len > 0;
 
     if (unsaved.len > 0)
@@ -102,8 +142,8 @@ static bool note_settings(const struct group *group)
     if (left.len > 0)
         cluster_note(
             group->cluster,
-            "The new primary will lack what has changed only on %s: %s. To "
-            "give it to all nodes, type: hotwarm config %s set NAME=VALUE",
+            "The new primary will lack these values of %s: %s. To "
+            "give one to all nodes, type: hotwarm config %s set NAME=VALUE",
             tree_get_text(group->primary, "node"), buf_text(&left),
             group->name);
     buf_free(&unsaved);
