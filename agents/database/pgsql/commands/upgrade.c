@@ -386,6 +386,26 @@ static void name_other(struct pgsql_versions *versions,
     versions->other = other;
 }
 
+/* A logical sender has a database, and a slot that the script names. */
+static void warn_of_replicas(struct pgsql_session *session)
+{
+    if (pgsql_session_attach(session) == 0 && !session->unready &&
+        pgsql_conn_query(
+            session->conn,
+            "SELECT string_agg(concat_ws(' at ', application_name, "
+            "host(client_addr)), ', ') AS names FROM pg_stat_get_wal_senders() "
+            "s JOIN pg_stat_activity USING (pid) WHERE datid IS NULL AND "
+            "s.state IN ('catchup', 'streaming') AND pid NOT IN (%s)",
+            pgsql_session_node_senders(session)) &&
+        *pgsql_conn_text(session->conn, "names") != '\0')
+        printf("warning These replicas of %s are outside the cluster, and "
+               "cannot follow the new version. Make each anew: %s.\n",
+               session->database->self,
+               pgsql_conn_text(session->conn, "names"));
+    fflush(stdout);
+    pgsql_session_disconnect(session);
+}
+
 /* Only what was vacant is noted, because upgrade-discard deletes it. */
 static int run_prepare(const struct order_call *call)
 {
@@ -403,6 +423,7 @@ static int run_prepare(const struct order_call *call)
     /* A power cut in the last upgrade may have left it. */
     pgsql_paths_remove(&((struct pgsql_session *)call->context)->paths, UNUSED);
     name_other(&versions, call->words);
+    warn_of_replicas(call->context);
     return !(run_script(call, &versions, "check", NULL) &&
              pgsql_versions_write(call->ocf, &versions) &&
              run_script(call, &versions, "prepare", NULL));
