@@ -95,9 +95,9 @@ static void describe(struct upgrade *upgrade, const json_t *primary)
     if (tree_has(primary, "kept_slots"))
         upgrade_say(
             upgrade,
-            "These replication slots are kept: %s. If a consumer has not "
-            "confirmed every change by the shutdown, the upgrade fails after "
-            "the pause; so stop the writers for a slow one.",
+            "These replication slots are kept: %s. The pause also lasts until "
+            "their consumers have confirmed every change. If that takes more "
+            "than a minute, the old version continues.",
             tree_get_text(primary, "kept_slots"));
     if (tree_has(primary, "lost_slots"))
         upgrade_say(upgrade,

@@ -31,7 +31,6 @@ enum {
     UNREADY_MS = 2000,
     READY_MS = UNREADY_MS + 1000,
     RESTART_MS = 10000,
-    SENDERS_MS = 5000,
     FAREWELL_MS = 500,
     RECEIVER_CONNINFO_MAX = 1023,
     RELOAD_ROUNDS = 200,
@@ -271,13 +270,14 @@ static size_t find_senders(struct pgsql_session *session, int senders[SENDERS])
 
 /* A shutdown waits until every WAL sender has delivered all WAL. If a client does not
  * answer, that takes its whole wal_sender_timeout, so a child process ends those
- * that remain after SENDERS_MS. That time includes the shutdown checkpoint, so the cluster's
+ * that remain after `senders_ms`. That time includes the shutdown checkpoint, so the cluster's
  * standbys are exempt: they need the last WAL, and have a short timeout of their own. */
-int pgsql_session_shut_down(struct pgsql_session *session)
+int pgsql_session_shut_down_after(struct pgsql_session *session,
+                                  uint64_t senders_ms)
 {
     int senders[SENDERS], code;
     size_t count;
-    uint64_t until_ms = ocf_now_ms() + SENDERS_MS;
+    uint64_t until_ms = ocf_now_ms() + senders_ms;
     pid_t child;
 
     if (session->conn != NULL && ocf_given(session->ocf, DATABASE_SITE_NODES) &&
@@ -307,6 +307,11 @@ int pgsql_session_shut_down(struct pgsql_session *session)
     if (child > 0)
         waitpid(child, NULL, 0);
     return code;
+}
+
+int pgsql_session_shut_down(struct pgsql_session *session)
+{
+    return pgsql_session_shut_down_after(session, PGSQL_SESSION_SENDERS_MS);
 }
 
 int pgsql_session_restart(struct pgsql_session *session)

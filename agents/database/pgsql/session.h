@@ -73,6 +73,11 @@ const char *pgsql_session_node_senders(struct pgsql_session *session);
 /* Disconnects, and shuts the server down cleanly. Returns as program_end. */
 int pgsql_session_shut_down(struct pgsql_session *session);
 
+/* The same, with another time for clients outside the cluster to confirm the last WAL. */
+enum { PGSQL_SESSION_SENDERS_MS = 5000 };
+int pgsql_session_shut_down_after(struct pgsql_session *session,
+                                  uint64_t senders_ms);
+
 /* Restarts the server as a standby without a primary. Returns as pgsql_session_await. */
 int pgsql_session_restart(struct pgsql_session *session);
 

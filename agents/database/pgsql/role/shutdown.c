@@ -21,7 +21,8 @@ enum {
     PAUSE_MS = 2,
     SENDER_PAUSE_MS = 10,
     STANDBY_MS = 1000,
-    SENDER_TIMEOUT_MS = 5000
+    SENDER_TIMEOUT_MS = 5000,
+    CONSUMERS_MS = 60000
 };
 
 enum { SHUT_DOWN = 1 };
@@ -121,12 +122,12 @@ void pgsql_shutdown_admit_logins(struct pgsql_session *session)
     session->logins = NULL;
 }
 
-static bool shut_down(struct pgsql_session *session)
+static bool shut_down(struct pgsql_session *session, uint64_t senders_ms)
 {
     pgsql_shutdown_prepare(session);
     session->drained = true;
     refuse_logins(session);
-    return pgsql_session_shut_down(session) == OCF_SUCCESS;
+    return pgsql_session_shut_down_after(session, senders_ms) == OCF_SUCCESS;
 }
 
 bool pgsql_shutdown_close_early(void *context, struct position *last)
@@ -148,7 +149,8 @@ bool pgsql_shutdown_close_early(void *context, struct position *last)
             "' AND state = 'streaming' AND coalesce(flush_lag, '0') < '2 s')"))
         return false;
     pgsql_slot_copies_store(session);
-    if (pgsql_status_position(session, last) != 0 || !shut_down(session))
+    if (pgsql_status_position(session, last) != 0 ||
+        !shut_down(session, PGSQL_SESSION_SENDERS_MS))
         return false;
     control = pgsql_paths_control(&session->paths);
     last->parts[0].last = control.checkpoint + 1;
@@ -216,7 +218,7 @@ bool pgsql_shutdown_drain(void *context, const char *node)
     if (PGSQL_CONN_HOLDS(session->conn,
                          "NOT EXISTS (SELECT FROM pg_replication_slots "
                          "WHERE " PGSQL_SLOT_OF_USER ")")) {
-        done = shut_down(session);
+        done = shut_down(session, PGSQL_SESSION_SENDERS_MS);
         pgsql_libpq_set_deadline(
             standby,
             budget_within_ms(session->database, BUDGET_WAIT, STANDBY_MS));
@@ -235,7 +237,15 @@ bool pgsql_shutdown_deliver(struct pgsql_session *session,
     if (!is_primary(session))
         return OCF_FAIL(session->ocf, false, "the server takes no writes");
     await_senders(session);
-    done = shut_down(session);
+    /* pg_upgrade keeps these slots, but fails unless their consumers have every change. */
+    const bool keeps_slots = PGSQL_CONN_HOLDS(
+        session->conn,
+        "current_setting('server_version_num')::int >= 170000 AND EXISTS "
+        "(SELECT FROM pg_replication_slots WHERE slot_type = 'logical' "
+        "AND " PGSQL_SLOT_OF_USER ")");
+
+    done = shut_down(session,
+                     keeps_slots ? CONSUMERS_MS : PGSQL_SESSION_SENDERS_MS);
     session->drained = false;
     pgsql_shutdown_admit_logins(session);
     for (; done && *standbys != NULL; standbys++) {
