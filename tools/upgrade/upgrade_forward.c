@@ -114,14 +114,6 @@ static void describe(struct upgrade *upgrade, const json_t *primary)
                 tree_has(primary, "archive")
                     ? " Your archive must accept the WAL of a new database."
                     : "");
-    if (tree_has(primary, "archive") &&
-        *cluster_parameter(upgrade->order.resource, "restore_command") == '\0')
-        upgrade_say(
-            upgrade,
-            "The new version counts its timelines from 1 again. In the old "
-            "version's directory, archiving would fail or overwrite history "
-            "files. So first give each version its own, as with /archive/$(cat "
-            "PG_VERSION)/%%f, or set the parameter restore_command.");
     for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
         const char *given =
             cluster_parameter(upgrade->order.resource, paths[i]);

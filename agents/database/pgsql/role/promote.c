@@ -17,6 +17,7 @@
 #include "agents/database/pgsql/server/position.h"
 #include "agents/database/pgsql/server/script.h"
 #include "agents/database/pgsql/server/site.h"
+#include "agents/database/pgsql/server/versions.h"
 #include "agents/database/pgsql/start.h"
 
 enum { STANDBY_MS = 400, STANDBY_PAUSE_MS = 25, PAUSE_MS = 5 };
@@ -37,6 +38,27 @@ int pgsql_promote_take_over(void *context, const char *node)
                                                      : rc;
 }
 
+/* Makes the promotion skip the timelines that the archive has. If that cannot be read, the other version
+ * of an upgrade tells which ones it has put there. */
+static bool reserve_timelines(struct pgsql_session *session,
+                              const char *timeline)
+{
+    const char *restore = ocf_text(session->ocf, PGSQL_RESTORE);
+    struct pgsql_versions versions;
+    char copy[PGSQL_PATHS_BYTES + 32];
+
+    if (*restore == '\0' && pgsql_versions_read(session->ocf, &versions) &&
+        versions.other.number[0] != '\0') {
+        snprintf(copy, sizeof copy, "cp %s/pg_wal/%%f %%p",
+                 versions.other.data);
+        restore = copy;
+    }
+    return *restore == '\0' ||
+           PGSQL_SCRIPT(&session->paths, "reserve", session->paths.data,
+                        timeline, restore,
+                        PGSQL_SCRIPT_ARCHIVE_S) == OCF_SUCCESS;
+}
+
 /* Labels the next timeline with the term: position.h. */
 static int record_term(struct pgsql_session *session, uint64_t term)
 {
@@ -54,11 +76,7 @@ static int record_term(struct pgsql_session *session, uint64_t term)
              (unsigned)pgsql_conn_number(conn, "timeline"));
     if (smallfile_append(&session->paths.dir, name, comment) != 0)
         return pgsql_paths_write_failed(&session->paths, name);
-    if (ocf_given(session->ocf, PGSQL_RESTORE) &&
-        PGSQL_SCRIPT(&session->paths, "reserve", session->paths.data,
-                     pgsql_conn_text(conn, "timeline"),
-                     ocf_text(session->ocf, PGSQL_RESTORE),
-                     PGSQL_SCRIPT_ARCHIVE_S) != OCF_SUCCESS)
+    if (!reserve_timelines(session, pgsql_conn_text(conn, "timeline")))
         return 1;
     return pgsql_start_mark_primary(&session->paths,
                                     session->site != SITE_TRIAL) != OCF_SUCCESS;
