@@ -72,7 +72,8 @@ int upgrade_back(struct upgrade *upgrade)
             (source == NULL || strcmp(node, primary) == 0))
             source = answer;
     }
-    if (upgrade_check_parameters(upgrade) != COMMAND_GOOD)
+    if (upgrade_check_parameters(upgrade) != COMMAND_GOOD ||
+        upgrade_verify_step(upgrade, "return") != COMMAND_GOOD)
         return COMMAND_UNSAFE;
     if (source == NULL)
         return UPGRADE_REFUSE(

@@ -31,7 +31,8 @@ int upgrade_finish(struct upgrade *upgrade)
     if (code != COMMAND_GOOD)
         return code;
     if (check_pending(upgrade, "pgctl", "other_pgctl") ||
-        check_pending(upgrade, "config", "other_config"))
+        check_pending(upgrade, "config", "other_config") ||
+        upgrade_verify_step(upgrade, "discard"))
         return COMMAND_UNSAFE;
     TREE_EACH (answer, upgrade->answers, "nodes") {
         if (upgrade_number_in(answer, "other") > 0)
@@ -41,6 +42,7 @@ int upgrade_finish(struct upgrade *upgrade)
                 tree_get_text(answer, "node"),
                 tree_get_text(answer, "other_data"));
     }
+    upgrade_say_warnings(upgrade);
     if (upgrade->other == 0)
         upgrade_say(upgrade, "There is nothing to delete.");
     if (!upgrade_commence(upgrade, upgrade->other > 0, &code) ||

@@ -210,7 +210,9 @@ static int prepare_and_convert(struct upgrade *upgrade, uint64_t to)
         return give_up(upgrade, COMMAND_UNSAFE);
     describe(upgrade, primary);
     upgrade_say_warnings(upgrade);
-    return upgrade_commence(upgrade, tree_has(primary, "lost_slots"), &code)
+    return upgrade_commence(upgrade, tree_has(primary, "lost_slots"), &code) &&
+                   (code = upgrade_verify_step(upgrade, "convert")) ==
+                       COMMAND_GOOD
                ? convert(upgrade, primary, to)
                : give_up(upgrade, code);
 }

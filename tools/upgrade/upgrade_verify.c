@@ -152,6 +152,26 @@ bool upgrade_verify_node(struct upgrade *upgrade, const char *node)
     return why == NULL;
 }
 
+int upgrade_verify_step(struct upgrade *upgrade, const char *step)
+{
+    struct order *order = &upgrade->order;
+    int code = COMMAND_GOOD;
+
+    order->quiet = true;
+    UPGRADE_ON_ALL(upgrade, "upgrade-can", step);
+    order->quiet = false;
+    for (size_t i = 0; i < order->count; i++) {
+        const struct order_answer *answer = &order->answers[i];
+
+        if (answer->state != ORDER_DONE &&
+            answer->code != OCF_ERR_UNIMPLEMENTED)
+            code = UPGRADE_REFUSE("%s: %s", answer->node, answer->text);
+    }
+    if (code != COMMAND_GOOD)
+        tree_string(upgrade->result, "verdict", "refused");
+    return code;
+}
+
 int upgrade_verify_all(struct upgrade *upgrade, bool copies)
 {
     int code = upgrade_verify_standbys(upgrade, copies);

@@ -17,4 +17,7 @@ int upgrade_verify_all(struct upgrade *upgrade, bool copies);
 /* Does that with `copies`. If all is well, it ends the order and prints "Done". */
 int upgrade_verify_and_conclude(struct upgrade *upgrade);
 
+/* Asks each node whether `convert`, `return` or `discard` would do harm now. An earlier release has no objection. */
+int upgrade_verify_step(struct upgrade *upgrade, const char *step);
+
 #endif

@@ -445,6 +445,17 @@ static int run_verify(const struct order_call *call)
              run_script(call, &versions, "verify", NULL));
 }
 
+static int run_can(const struct order_call *call)
+{
+    struct pgsql_versions versions;
+    char verb[32];
+
+    snprintf(verb, sizeof verb, "can_%.20s", call->words[0]);
+    return !(begin(call, &versions) &&
+             (versions.other.number[0] == '\0' ||
+              run_script(call, &versions, verb, NULL)));
+}
+
 /* --- the pause --- */
 
 static bool convert(const struct order_call *call,
@@ -586,7 +597,12 @@ static int run_back(const struct order_call *call)
 }
 
 const struct order_task pgsql_upgrade_tasks[] = {
-    {"upgrade-state", 0, run_state},     {"upgrade-prepare", 3, run_prepare},
-    {"upgrade-convert", 2, run_convert}, {"upgrade-analyze", 0, run_analyze},
-    {"upgrade-verify", 0, run_verify},   {"upgrade-back", 3, run_back},
-    {"upgrade-discard", 0, run_discard}, {0}};
+    {"upgrade-state", 0, run_state},
+    {"upgrade-prepare", 3, run_prepare},
+    {"upgrade-convert", 2, run_convert},
+    {"upgrade-analyze", 0, run_analyze},
+    {"upgrade-verify", 0, run_verify},
+    {"upgrade-back", 3, run_back},
+    {"upgrade-discard", 0, run_discard},
+    {"upgrade-can", 1, run_can},
+    {0}};

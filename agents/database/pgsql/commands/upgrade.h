@@ -30,7 +30,8 @@
  *   upgrade-analyze                   on the primary, afterwards
  *   upgrade-verify                    logs in to each database. A primary prints `writes`
  *   upgrade-back NODE KEPT STOPPED    on the primary; or on any node, if that is the stopped primary
- *   upgrade-discard                   deletes the other one */
+ *   upgrade-discard                   deletes the other one
+ *   upgrade-can STEP                  refuses `convert`, `return` or `discard` if that would do harm now */
 extern const struct order_task pgsql_upgrade_tasks[];
 
 /* Before the server's paths are needed for a start. False with a reason. */
