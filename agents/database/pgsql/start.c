@@ -406,11 +406,7 @@ int pgsql_start_server(const struct database *database,
                         "PostgreSQL is already running (pid %d): systemctl "
                         "disable --now postgresql",
                         pid);
-    startup_make_directory(ocf,
-                           ocf_given(ocf, PGSQL_SOCKETDIR)
-                               ? ocf_text(ocf, PGSQL_SOCKETDIR)
-                               : "/run/postgresql",
-                           program.user, 02775);
+    pgsql_paths_make_sockets(ocf);
     ARGV_ADD(&argv, paths_libexec("hotwarm-postgresql"), "run", paths->bin,
              paths->data, paths->config, "-D", paths->data);
     ADD_SETTING(&argv, "config_file=%s", paths->config);

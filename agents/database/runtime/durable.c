@@ -44,8 +44,10 @@ static int open_new(int dir, const char *name, bool reuse)
     return openat(dir, name, flags | O_CREAT | O_EXCL, 0600);
 }
 
-static int fill(int fd, const void *data, size_t len)
+static int fill(int fd, const void *data, size_t len, unsigned flags)
 {
+    if ((flags & DURABLE_GROUP_READS) != 0 && fchmod(fd, 0640) != 0)
+        return errno;
     errno = ENOSPC; /* of a short write */
     if (write(fd, data, len) != (ssize_t)len || ftruncate(fd, (off_t)len) != 0)
         return errno;
@@ -65,7 +67,7 @@ int durable_write(const char *directory, const char *name, const void *data,
     if (dir < 0)
         return errno;
     fd = open_new(dir, new, spare);
-    rc = fd >= 0 ? flush_and_close(fd, fill(fd, data, len)) : errno;
+    rc = fd >= 0 ? flush_and_close(fd, fill(fd, data, len, flags)) : errno;
     if (rc == 0 &&
         (!spare || renameat2(dir, new, dir, name, RENAME_EXCHANGE) != 0) &&
         renameat(dir, new, dir, name) != 0)

@@ -18,7 +18,9 @@
 enum durable_flag {
     /* The replaced file stays as NAME.new and is used for the next write. So a write of
      * the same length succeeds on a full disk. */
-    DURABLE_KEEP_SPARE = 1
+    DURABLE_KEEP_SPARE = 1,
+    /* The file gets mode 0640. */
+    DURABLE_GROUP_READS = 2
 };
 
 /* Replaces DIRECTORY/NAME, with mode 0600. 0, or errno. */

@@ -100,6 +100,11 @@ bool smallfile_read_line(const struct smallfile_dir *dir, const char *name,
     return found;
 }
 
+static unsigned flags_of(const struct smallfile_dir *dir)
+{
+    return dir->group_reads ? DURABLE_GROUP_READS : 0;
+}
+
 int smallfile_write(const struct smallfile_dir *dir, const char *name,
                     const char *text)
 {
@@ -107,7 +112,8 @@ int smallfile_write(const struct smallfile_dir *dir, const char *name,
     int rc = enter(&file, dir, name);
 
     if (rc == 0)
-        rc = durable_write(file.path, split(&file), text, strlen(text), 0);
+        rc = durable_write(file.path, split(&file), text, strlen(text),
+                           flags_of(dir));
     return leave(&file, rc);
 }
 
@@ -123,7 +129,7 @@ int smallfile_append(const struct smallfile_dir *dir, const char *name,
     buf_bytes(&content, text, strlen(text));
     if (rc == 0 || rc == ENOENT)
         rc = durable_write(file.path, split(&file), content.data, content.len,
-                           0);
+                           flags_of(dir));
     buf_free(&content);
     return leave(&file, rc);
 }

@@ -21,6 +21,7 @@ struct smallfile_dir {
     /* Root reads and writes as this user and group. 0: as itself. */
     uid_t uid;
     gid_t gid;
+    bool group_reads; /* the files that are written */
 };
 
 bool smallfile_exists(const struct smallfile_dir *dir, const char *name);

@@ -11,15 +11,8 @@
 #include "agents/database/pgsql/server/param.h"
 #include "agents/database/pgsql/start.h"
 #include "agents/database/runtime/run_dir.h"
-#include "agents/database/server/startup.h"
 
 enum { TICK_MS = 300000, LAUNCH_MS = 500, TEXT_BYTES = 400 };
-
-static const char *socket_directory(const struct ocf *ocf)
-{
-    return ocf_given(ocf, PGSQL_SOCKETDIR) ? ocf_text(ocf, PGSQL_SOCKETDIR)
-                                           : "/run/postgresql";
-}
 
 static void add_command(struct argv *argv, const struct pgsql_paths *paths,
                         const char *verb)
@@ -27,7 +20,7 @@ static void add_command(struct argv *argv, const struct pgsql_paths *paths,
     const struct ocf *ocf = paths->ocf;
 
     ARGV_ADD(argv, paths_libexec("hotwarm-postgresql"), "backup", paths->bin,
-             paths->data, paths->config, socket_directory(ocf));
+             paths->data, paths->config, pgsql_paths_sockets(ocf));
     argv_add(argv, "%.*s", (int)strcspn(ocf_instance(ocf), ":"),
              ocf_instance(ocf));
     argv_add(argv, "%s", ocf_text(ocf, PGSQL_RESTORE));
@@ -51,8 +44,7 @@ static int run_task(const struct order_call *call)
         return ORDER_TASK_FAIL("a server still runs on %s: stop it",
                                paths.data);
     }
-    startup_make_directory(call->ocf, socket_directory(call->ocf),
-                           ocf_text(call->ocf, PGSQL_PGDBA), 02775);
+    pgsql_paths_make_sockets(call->ocf);
     add_command(&argv, &paths, verb);
     argv_add_all(&argv, call->words);
     if (replaces) {

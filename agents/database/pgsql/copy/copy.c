@@ -338,7 +338,8 @@ void pgsql_copy_describe_kept(const struct pgsql_paths *paths,
     char name[OLD_DATA_NAME_BYTES], path[PGSQL_PATHS_BYTES + sizeof name],
         text[PATH_BYTES];
     char command[3 * sizeof path], timeline[11], from[18], to[18];
-    struct smallfile_dir kept = {path, paths->dir.uid, paths->dir.gid};
+    struct smallfile_dir kept = {
+        .path = path, .uid = paths->dir.uid, .gid = paths->dir.gid};
 
     if (!old_data_find(&paths->dir, KEPT, 0, name))
         return;

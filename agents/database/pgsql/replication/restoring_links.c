@@ -41,7 +41,7 @@ static bool make_place(const char *location, char place[PATH_MAX])
     errno = EINVAL;
     if (name == NULL ||
         snprintf(place, PATH_MAX, "%s/%s", location, name) >= PATH_MAX ||
-        (mkdirat(AT_FDCWD, place, S_IRWXU) != 0 && errno != EEXIST))
+        (mkdirat(AT_FDCWD, place, 0750) != 0 && errno != EEXIST))
         return false;
     FILE *list = fopen("../spaces", "ae");
 
@@ -73,7 +73,7 @@ int symlink(const char *from, const char *to)
         return symlinkat(from, AT_FDCWD, to);
     if (version == NULL || !make_place(from, place) ||
         snprintf(files, sizeof files, "%s/%s", place, version) >= PATH_MAX ||
-        (mkdirat(AT_FDCWD, files, S_IRWXU) != 0 && errno != EEXIST))
+        (mkdirat(AT_FDCWD, files, 0750) != 0 && errno != EEXIST))
         return -1;
     return change_link(place, to);
 }

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <syslog.h>
 
 #include "agents/common/paths.h"
@@ -102,6 +103,50 @@ static bool read_secret(const struct pgsql_paths *paths,
         paths_corosync_key());
 }
 
+void pgsql_account_passfile(const struct pgsql_paths *paths,
+                            char path[PGSQL_ACCOUNT_PATH_BYTES])
+{
+    const struct smallfile_dir sockets = {.path =
+                                              pgsql_paths_sockets(paths->ocf),
+                                          .uid = paths->dir.uid,
+                                          .gid = paths->dir.gid};
+    const char *instance = ocf_instance(paths->ocf);
+    char name[PGSQL_PATHS_BYTES], text[TEXT_BYTES], copy[TEXT_BYTES];
+    struct stat is;
+    int rc = 0;
+
+    snprintf(path, PGSQL_ACCOUNT_PATH_BYTES, "%s/%s", paths->data,
+             password_file);
+    if (lstat(path, &is) != 0 || (is.st_mode & 077) == 0)
+        return;
+    snprintf(name, sizeof name, "%.*s.pgpass", (int)strcspn(instance, ":"),
+             instance);
+    snprintf(path, PGSQL_ACCOUNT_PATH_BYTES, "%s/%s", sockets.path, name);
+    smallfile_read(&sockets, name, copy, sizeof copy);
+    if (smallfile_read(&paths->dir, password_file, text, sizeof text) &&
+        strcmp(text, copy) != 0) {
+        pgsql_paths_make_sockets(paths->ocf);
+        rc = smallfile_write(&sockets, name, text);
+    }
+    if (rc != 0)
+        ocf_log(paths->ocf, LOG_WARNING, "cannot write %s: %s", path,
+                strerror(rc));
+    explicit_bzero(text, sizeof text);
+    explicit_bzero(copy, sizeof copy);
+}
+
+/* A running standby may read the copy. */
+static bool write_password_file(const struct pgsql_paths *paths,
+                                const char *text)
+{
+    char path[PGSQL_ACCOUNT_PATH_BYTES];
+
+    if (smallfile_write(&paths->dir, password_file, text) != 0)
+        return false;
+    pgsql_account_passfile(paths, path);
+    return true;
+}
+
 int pgsql_account_write_password(const struct pgsql_paths *paths)
 {
     char secret[SECRET_BYTES], text[TEXT_BYTES], old[TEXT_BYTES],
@@ -118,7 +163,7 @@ int pgsql_account_write_password(const struct pgsql_paths *paths)
             smallfile_write(&paths->dir, inherited_file, name) == 0) &&
            (old[0] == '\0' || strcmp(old, text) == 0 ||
             smallfile_write(&paths->dir, PGSQL_FILE("pgpass"), old) == 0) &&
-           smallfile_write(&paths->dir, password_file, text) == 0;
+           write_password_file(paths, text);
     if (!good)
         pgsql_paths_write_failed(paths, password_file);
     explicit_bzero(secret, sizeof secret);
@@ -185,7 +230,7 @@ bool pgsql_account_use_old_password(const struct pgsql_paths *paths)
     bool good =
         smallfile_read(&paths->dir, PGSQL_FILE("pgpass"), old, sizeof old) &&
         smallfile_remove(&paths->dir, PGSQL_FILE("key")) == 0 &&
-        smallfile_write(&paths->dir, password_file, old) == 0;
+        write_password_file(paths, old);
 
     explicit_bzero(old, sizeof old);
     return good;

@@ -11,6 +11,7 @@
 
 #include "agents/database/pgsql/server/param.h"
 #include "agents/database/pgsql/server/versions.h"
+#include "agents/database/server/startup.h"
 #include "lib/result.h"
 
 /* Finds the match with the highest version number at the `*`. */
@@ -86,6 +87,7 @@ bool pgsql_paths_find_data(const struct ocf *ocf, struct pgsql_paths *paths)
 {
     const struct passwd *user = getpwnam(ocf_text(ocf, PGSQL_PGDBA));
     const char *given = pgsql_versions_param(ocf, PGSQL_PGDATA);
+    struct stat info;
 
     *paths =
         (struct pgsql_paths){.ocf = ocf,
@@ -93,7 +95,11 @@ bool pgsql_paths_find_data(const struct ocf *ocf, struct pgsql_paths *paths)
                                      .uid = user != NULL ? user->pw_uid : 0,
                                      .gid = user != NULL ? user->pw_gid : 0}};
     snprintf(paths->data, sizeof paths->data, "%s", given);
-    return *given != '\0' || find_default(paths);
+    const bool certain = *given != '\0' || find_default(paths);
+
+    paths->dir.group_reads =
+        stat(paths->data, &info) == 0 && (info.st_mode & 0777) == 0750;
+    return certain;
 }
 
 /* Debian's /usr/bin has only wrappers, which choose a version themselves. */
@@ -254,6 +260,18 @@ bool pgsql_paths_debian_name(const struct pgsql_paths *paths,
         return false;
     snprintf(name, PGSQL_PATHS_BYTES, "%s-%s", version, cluster);
     return true;
+}
+
+const char *pgsql_paths_sockets(const struct ocf *ocf)
+{
+    return ocf_given(ocf, PGSQL_SOCKETDIR) ? ocf_text(ocf, PGSQL_SOCKETDIR)
+                                           : "/run/postgresql";
+}
+
+void pgsql_paths_make_sockets(const struct ocf *ocf)
+{
+    startup_make_directory(ocf, pgsql_paths_sockets(ocf),
+                           ocf_text(ocf, PGSQL_PGDBA), 02775);
 }
 
 bool pgsql_paths_has(const struct pgsql_paths *paths, const char *name)

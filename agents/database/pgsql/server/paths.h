@@ -9,7 +9,8 @@
  * NAMES (tests/ocf/run-pgsql-versions checks that the list is complete)
  *   The run-time directory has the notes `inspected` and `committed` (run_dir.h). The data directory's files are used through
  *   `dir`, which acts as the server's user, who could have put symlinks there. A writer is a module,
- *   or a `command` of hotwarm-postgresql. NAME.new is NAME while it is being written.
+ *   or a `command` of hotwarm-postgresql. NAME.new is NAME while it is being written. As with the server's
+ *   own files, the group may read them if the data directory has mode 0750.
  *
  *   name               writer        content; how long it exists
  *   hotwarm.origin     `adopt`       identifies the database (position.h); as long as the data
@@ -125,6 +126,10 @@ bool pgsql_paths_find_programs(struct pgsql_paths *paths);
 /* "15-main", if the configuration is that of a cluster of Debian's postgresql-common. */
 bool pgsql_paths_debian_name(const struct pgsql_paths *paths,
                              char name[PGSQL_PATHS_BYTES]);
+
+/* The directory for sockets, which a boot may remove; and creating it if it is missing. */
+const char *pgsql_paths_sockets(const struct ocf *ocf);
+void pgsql_paths_make_sockets(const struct ocf *ocf);
 
 /* The major version of the data; 0 if there are none. */
 unsigned pgsql_paths_version(const struct pgsql_paths *paths);

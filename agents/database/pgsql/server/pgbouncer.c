@@ -193,9 +193,9 @@ void pgsql_pgbouncer_tend(struct pgsql_session *session)
 {
     const struct ocf *ocf = session->ocf;
     char path[PATH_MAX], line[TEXT_BYTES];
-    const struct smallfile_dir dir = {pgsql_pgbouncer_dir(ocf, path),
-                                      session->paths.dir.uid,
-                                      session->paths.dir.gid};
+    const struct smallfile_dir dir = {.path = pgsql_pgbouncer_dir(ocf, path),
+                                      .uid = session->paths.dir.uid,
+                                      .gid = session->paths.dir.gid};
 
     if (!pgsql_param_has_pooler(ocf) && !smallfile_exists(&dir, "applied"))
         return;

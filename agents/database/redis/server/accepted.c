@@ -44,9 +44,10 @@ static bool find_copy(const struct ocf *ocf, const char *name,
     if (strcmp(strsep(&dir, "\n"), redis_paths_config(ocf)) != 0 || dir == NULL)
         return false;
     snprintf(path, REDIS_PATH_BYTES, "%.600s/%s", dir, name);
-    return smallfile_exists(
-        &(struct smallfile_dir){dir, redis_paths_uid(ocf), AS_USER_GROUP},
-        name);
+    return smallfile_exists(&(struct smallfile_dir){.path = dir,
+                                                    .uid = redis_paths_uid(ocf),
+                                                    .gid = AS_USER_GROUP},
+                            name);
 }
 
 static int read_acl(const struct redis_config *config, struct textfile *acl)

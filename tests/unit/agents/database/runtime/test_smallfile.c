@@ -75,7 +75,8 @@ static void links_and_fifos_give_nothing(void **state)
 /* Only root changes its user: for others, the file is simply their own. */
 static void root_has_only_the_users_rights(void **state)
 {
-    const struct smallfile_dir theirs = {path, NOBODY, NOBODY};
+    const struct smallfile_dir theirs = {
+        .path = path, .uid = NOBODY, .gid = NOBODY};
     uid_t self = geteuid();
     char text[16];
 
