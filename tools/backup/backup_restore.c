@@ -35,6 +35,12 @@ static bool may_run(const json_t *cluster, const json_t *resource,
            cluster_ban(cluster, resource, node) == NULL;
 }
 
+/* Pacemaker runs nothing there that could take a task. */
+static bool is_in_standby(const struct order *order, const char *node)
+{
+    return strcmp(cluster_node_state(order->cluster, node), "standby") == 0;
+}
+
 /* Only the chosen node keeps its old data. So without a primary, those with the last commits come first. */
 static int rank_data(const struct backup *backup, const struct record *record,
                      const char *node)
@@ -56,6 +62,7 @@ static int rank(const struct backup *backup, const struct record *record,
         tree_get_flag(member, "sound") || strcmp(node, backup->primary) == 0;
 
     if (!cluster_node_is_up(order->cluster, node) ||
+        is_in_standby(order, node) ||
         (record->count > 0 && record_get(record, node) == NULL) ||
         (!tree_has(member, "health") &&
          cluster_ban(order->cluster, order->resource, node) != NULL))
@@ -340,7 +347,8 @@ static void warn(const struct backup *backup, const char *node)
         "%s then restarts without all later commits, also those made "
         "during the restore, and without "
         "replication slots and the rows of unlogged tables. Its subscriptions "
-        "go on at once, but do not get the discarded changes again, and its "
+        "are disabled, because they do not get the discarded changes again, "
+        "and its "
         "subscribers keep them: copy those tables anew. Until a "
         "standby has the restored data, there is no redundancy, "
         "and with sync_strict writes wait. Delayed standbys and a second "
@@ -503,12 +511,19 @@ int backup_discard(struct backup *backup)
     TREE_EACH (member, backup->group.tree, "members") {
         const char *node = tree_get_text(member, "node");
 
+        if (is_in_standby(order, node))
+            backup_warn(backup, node,
+                        "It is in standby mode, so a copy there would stay, "
+                        "and its server would go on running. If it has one, "
+                        "end that mode with pcs node unstandby, and type this "
+                        "command again.");
         if (rank(backup, &record, member) > 0 &&
             BACKUP_TASK(backup, node, "backup-discard") != COMMAND_GOOD)
             code = COMMAND_FAILED;
     }
     if (code == COMMAND_GOOD)
         tree_text(backup->result, "summary",
-                  "no node that is online has a restored copy.");
+                  "no node that is online and not in standby mode has a "
+                  "restored copy.");
     return code;
 }
