@@ -53,6 +53,15 @@ const char *backup_answer(const struct backup *backup, const char *name)
     return tree_get_text(backup->order.answers[0].values, name);
 }
 
+bool backup_warn_of(struct backup *backup, const char *name)
+{
+    const char *text = backup_answer(backup, name);
+
+    if (*text != '\0')
+        backup_warn(backup, backup->primary, text);
+    return *text != '\0';
+}
+
 void backup_take(const struct backup *backup, const char *name)
 {
     if (*backup_answer(backup, name) != '\0')

@@ -51,6 +51,9 @@ int backup_task(struct backup *backup, const char *nodes,
 /* The line "NAME VALUE" of the last task's first answer, or "". It lasts until the next task. */
 const char *backup_answer(const struct backup *backup, const char *name);
 
+/* Warns of that, as the primary's. False: there is no such line. */
+bool backup_warn_of(struct backup *backup, const char *name);
+
 /* Puts that into the result. */
 void backup_take(const struct backup *backup, const char *name);
 

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "tools/backup/backup.h"
+#include "tools/commands/confirm.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/sites.h"
 #include "tools/output/report.h"
@@ -61,12 +62,23 @@ static const struct usage_option options[BACKUP_OPTIONS] = {
 
 static int run(struct backup *backup)
 {
-    const int code =
-        backup_run(backup, backup->given[BACKUP_CHECK] != NULL  ? "check"
-                           : backup->given[BACKUP_FULL] != NULL ? "full"
-                                                                : "auto");
+    const struct order *order = &backup->order;
+    const bool checks = backup->given[BACKUP_CHECK] != NULL,
+               full = backup->given[BACKUP_FULL] != NULL;
+    int code = COMMAND_GOOD;
 
     tree_string(backup->result, "node", backup->primary);
+    backup->order.timeout_s = BACKUP_LONG_S;
+    if (checks || full)
+        code = BACKUP_TASK(backup, backup->primary, "backup-run", "check",
+                           full ? "full" : NULL);
+    if (code != COMMAND_GOOD)
+        return code;
+    if (full && backup_warn_of(backup, "shortens") && !checks &&
+        !confirm_on_terminal(order->call, order->name))
+        return COMMAND_UNSAFE;
+    if (!checks)
+        code = backup_run(backup, full ? "full" : "auto");
     backup_take(backup, "label");
     if (tree_has(backup->result, "label"))
         tree_text(backup->result, "summary", "%s has taken the backup %s.",

@@ -13,7 +13,7 @@ struct plan {
     char archive[2 * BACKUP_TEXT_BYTES];
     const char *settings[4];
     json_t *changes; /* of the parameters */
-    bool deletes;    /* backups that would have stayed */
+    bool asks;       /* backups are deleted or abandoned */
 };
 
 /* Without a given value, a parameter that is set stays as it is. */
@@ -67,6 +67,7 @@ static int make_plan(struct backup *backup, struct plan *plan)
                               "%s has an older hotwarm, which does not take "
                               "--stanza; upgrade it first",
                               backup->primary);
+    plan->asks = backup_warn_of(backup, "abandons");
     snprintf(plan->archive, sizeof plan->archive, "archive_command=%s",
              backup_answer(backup, "archive"));
     choose(order, plan, "restore_command", backup_answer(backup, "restore"),
@@ -84,10 +85,8 @@ static int make_plan(struct backup *backup, struct plan *plan)
     if (strcmp(backup_answer(backup, "archive_timeout"), "0") == 0 ||
         *order_noted(order, "timeout") != '\0')
         plan->settings[2] = "archive_timeout=5min";
-    plan->deletes =
-        code == COMMAND_GOOD && *backup_answer(backup, "shortens") != '\0';
-    if (plan->deletes)
-        backup_warn(backup, backup->primary, backup_answer(backup, "shortens"));
+    if (code == COMMAND_GOOD && backup_warn_of(backup, "shortens"))
+        plan->asks = true;
     BACKUP_TASK(backup, backup->primary, "backup-probe");
     return code;
 }
@@ -128,7 +127,7 @@ static int apply(struct backup *backup, const struct plan *plan)
 {
     struct order *order = &backup->order;
 
-    if (plan->deletes && !confirm_on_terminal(order->call, order->name))
+    if (plan->asks && !confirm_on_terminal(order->call, order->name))
         return COMMAND_UNSAFE;
     if (BACKUP_TASK(backup, backup->primary, "backup-create"))
         return COMMAND_FAILED;
