@@ -141,6 +141,7 @@ static void plan(struct record_change *change)
     bool stopped = change->old.term > 0 &&
                    cluster_is_stopped(change->cluster, change->resource,
                                       change->old.primary);
+    const char *running = adopt_forecast_find_running(change);
 
     if (change->old.site.epoch > 0 && !site_may_open(&change->old) &&
         change->old.site.role != SITE_UNSURE &&
@@ -150,6 +151,11 @@ static void plan(struct record_change *change)
     }
     switch (override_adopt(&change->next, change->node, stopped)) {
     case OVERRIDE_DONE:
+        if (running != NULL) {
+            findings_add(change->result, PLAN_NOT_TAKEN_OVER, change->name,
+                         running, change->name);
+            break;
+        }
         if (tree_is(change->resource, "agent", "mysql"))
             override_distrust_log(&change->next, &change->old);
         describe(change);

@@ -170,6 +170,33 @@ static void describe_all(const struct forecast *forecast,
               (unsigned)((now_ms - oldest_ms) / 1000), change->name);
 }
 
+/* One that cannot be read counts as not examined. */
+static void read_inventory(const struct record_change *change, const char *node,
+                           struct inventory *inventory)
+{
+    char *text = hearsay_copy(record_store_text(GROUP_QUERY(
+        change->store, "GET", GROUP_KEY(change->store, INVENTORY_KEY, node))));
+
+    inventory_parse(text, inventory);
+    free(text);
+}
+
+const char *adopt_forecast_find_running(const struct record_change *change)
+{
+    TREE_EACH (member, change->result, "members") {
+        const char *node = tree_get_text(member, "node");
+        struct inventory inventory = {.at_ms = 0};
+
+        if (change->old.term > 0 || !tree_is(member, "data", "unreported") ||
+            !cluster_node_is_up(change->cluster, node))
+            continue;
+        read_inventory(change, node, &inventory);
+        if (inventory.running && !has_role(&inventory, "standby"))
+            return node;
+    }
+    return NULL;
+}
+
 bool adopt_forecast(const struct record_change *change)
 {
     struct forecast forecast = {.change = change,
@@ -178,16 +205,9 @@ bool adopt_forecast(const struct record_change *change)
     bool examined;
 
     forecast.found = mem_calloc(forecast.count, sizeof *forecast.found);
-    /* One that cannot be read counts as not examined. */
-    TREE_EACH (member, change->result, "members") {
-        char *text = hearsay_copy(record_store_text(
-            GROUP_QUERY(change->store, "GET",
-                        GROUP_KEY(change->store, INVENTORY_KEY,
-                                  tree_get_text(member, "node")))));
-
-        inventory_parse(text, &forecast.found[member_at]);
-        free(text);
-    }
+    TREE_EACH (member, change->result, "members")
+        read_inventory(change, tree_get_text(member, "node"),
+                       &forecast.found[member_at]);
     named = find(&forecast, change->node);
     examined = named != NULL && named->at_ms != 0;
     if (examined)

@@ -12,4 +12,8 @@
 /* Fills in the result. False, and changes nothing, if the named node was not examined. */
 bool adopt_forecast(const struct record_change *change);
 
+/* Before the first promotion: an online node with a server that the cluster has not taken over, and that may
+ * take writes. NULL: there is none. */
+const char *adopt_forecast_find_running(const struct record_change *change);
+
 #endif

@@ -237,6 +237,22 @@ static const char *node_to_adopt(const struct group *group)
                                     : "NODE";
 }
 
+/* In a new database, a node that has failed may be the only one with data. */
+static bool awaits_failed_node(const struct group *group)
+{
+    const char *word;
+
+    if (!tree_has(group->tree, "term") ||
+        tree_get_number(group->tree, "term") > 0)
+        return false;
+    TREE_EACH (member, group->tree, "members") {
+        if (obstacle_on(group->cluster, group->resource,
+                        tree_get_text(member, "node"), &word) == FAILED)
+            return true;
+    }
+    return false;
+}
+
 /* Only the agent knows what its promotion waits for. */
 static void of_promotion(const struct group *group)
 {
@@ -248,6 +264,8 @@ static void of_promotion(const struct group *group)
     else if (group->wait.code == HEALTH_POSSIBLE_LOSS)
         advice_set(group, ADVICE_POSSIBLE_LOSS, group->name,
                    node_to_adopt(group));
+    else if (awaits_failed_node(group))
+        of_nodes(group, group->resource);
     else if (group->wait.code == HEALTH_CHOOSE_DATA)
         advice_set(group, ADVICE_CHOOSE, node_to_adopt(group), group->name);
     else if (member != NULL)
