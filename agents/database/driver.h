@@ -329,6 +329,12 @@ struct database {
 
 struct unit;
 
+enum database_takeover {
+    DATABASE_TAKEOVER_PAST, /* the data are the cluster's already */
+    DATABASE_TAKEOVER_READY,
+    DATABASE_TAKEOVER_REFUSED /* with a reason */
+};
+
 struct database_kind {
     const struct driver *driver;
     const struct handback_driver *handback; /* for hotwarm leave */
@@ -390,8 +396,8 @@ struct database_kind {
     int stop_signal; /* shuts such a server down cleanly, without waiting for clients */
 
     /* Before such a server is shut down. If its data are new to the cluster, it is somebody's working database: this
-     * makes sure that the shutdown keeps them, and that a start would accept them. False, with a reason: it stays. */
-    bool (*take_over)(void *context);
+     * makes sure that the shutdown keeps them, and that a start would accept them. */
+    enum database_takeover (*take_over)(void *context);
 
     /* Fills in the distribution's systemd unit for the same server, if it may have one
      * (server/unit.h). May be NULL. */

@@ -8,6 +8,7 @@
 
 #include "agents/common/paths.h"
 #include "agents/database/actions/demotion.h"
+#include "agents/database/actions/probe.h"
 #include "agents/database/actions/reinit.h"
 #include "agents/database/actions/standby.h"
 #include "agents/database/fast/fast.h"
@@ -160,6 +161,9 @@ int lifecycle_start(struct ocf *ocf)
         code = halt_find_unmanaged(ocf) ? OCF_ERR_GENERIC : OCF_SUCCESS;
     else if (program.state == PROGRAM_STOPPED)
         code = halt_unmanaged(ocf, OCF_ERR_ARGS);
+    /* hotwarm adopt must know that a server still runs here. */
+    if (code == OCF_ERR_ARGS)
+        probe_report(ocf);
     if (code != OCF_SUCCESS)
         return code;
     if (lacks_server(ocf))

@@ -10,6 +10,7 @@
 #include "agents/database/mysql/replication/status.h"
 #include "agents/database/mysql/report/inventory.h"
 #include "agents/database/mysql/role/shutdown.h"
+#include "agents/database/mysql/server/accepted.h"
 #include "agents/database/mysql/server/config.h"
 #include "agents/database/mysql/server/error_log.h"
 #include "agents/database/mysql/server/listeners.h"
@@ -144,22 +145,27 @@ static int set_aside(void *context)
     return code == OCF_SUCCESS ? mysql_copy_set_aside(session->ocf) : code;
 }
 
-/* A start would find that only after it has stopped the server. */
-static bool refuses_running(const struct ocf *ocf)
+/* Whether a server runs on data that are new to the cluster. */
+static bool is_takeover(const struct ocf *ocf)
+{
+    char datadir[MYSQL_PATH_BYTES];
+
+    if (find_unmanaged(ocf) == 0 || !mysql_paths_find_datadir(ocf, datadir))
+        return false;
+    const struct smallfile_dir data = mysql_user_dir(ocf, datadir);
+
+    return !smallfile_exists(&data, MYSQL_JOINED);
+}
+
+/* To such a server, which lacks the agent's account. NULL on failure. */
+static struct mysql_conn *connect_as_test_user(const struct ocf *ocf)
 {
     struct mysql_conn_failure failure;
     char socket[MYSQL_PATH_BYTES];
 
-    if (find_unmanaged(ocf) == 0 ||
-        mysql_paths_has(ocf, MYSQL_IN_DATA, MYSQL_JOINED))
-        return false;
     mysql_socket_find(ocf, socket);
-    struct mysql_conn *conn = mysql_login_open_as_test_user(
-        ocf, socket, ocf_part_ms(ocf, 1, 2), &failure);
-    const bool refuses = conn != NULL && mysql_adoption_check(ocf, conn) != 0;
-
-    mysql_conn_close(conn);
-    return refuses;
+    return mysql_login_open_as_test_user(ocf, socket, ocf_part_ms(ocf, 1, 2),
+                                         &failure);
 }
 
 static int check(const struct ocf *ocf)
@@ -169,23 +175,37 @@ static int check(const struct ocf *ocf)
 
     if (code != OCF_SUCCESS)
         return code;
-    if (refuses_running(ocf))
-        return OCF_ERR_INSTALLED;
+    if (is_takeover(ocf)) {
+        struct mysql_conn *conn = connect_as_test_user(ocf);
+        const bool refuses =
+            conn != NULL && mysql_adoption_check(ocf, conn) != 0;
+
+        mysql_conn_close(conn);
+        if (refuses)
+            return OCF_ERR_INSTALLED;
+        ocf_reason(ocf, "the running server will restart: first put the values "
+                        "of any SET GLOBAL into its option files");
+    }
     if (mysql_paths_option(ocf, "port", configured))
         database_param_note_port(ocf, MYSQL_REPLICATION_PORT, configured);
     return OCF_SUCCESS;
 }
 
-static bool take_over(void *context)
+static enum database_takeover take_over(void *context)
 {
-    const struct ocf *ocf = ((struct mysql_session *)context)->ocf;
-    char datadir[MYSQL_PATH_BYTES];
+    struct mysql_session *session = context;
+    const struct ocf *ocf = session->ocf;
 
-    if (!mysql_paths_find_datadir(ocf, datadir))
-        return true;
-    const struct smallfile_dir data = mysql_user_dir(ocf, datadir);
-
-    return smallfile_exists(&data, MYSQL_JOINED) || check(ocf) == OCF_SUCCESS;
+    if (!is_takeover(ocf))
+        return DATABASE_TAKEOVER_PAST;
+    if (mysql_start_check(ocf) != OCF_SUCCESS)
+        return DATABASE_TAKEOVER_REFUSED;
+    session->conn = connect_as_test_user(ocf);
+    return (session->conn == NULL ||
+            mysql_adoption_check(ocf, session->conn) == 0) &&
+                   mysql_accepted_try(session)
+               ? DATABASE_TAKEOVER_READY
+               : DATABASE_TAKEOVER_REFUSED;
 }
 
 static const struct order_task *const orders[] = {mysql_reconfigure_tasks,

@@ -107,16 +107,34 @@ bool halt_find_unmanaged(const struct ocf *ocf)
     return pid != 0;
 }
 
-static bool may_take_over(struct ocf *ocf)
+static bool has_had_primary(struct action *action)
+{
+    struct record record;
+
+    action->store.deadline_ms =
+        budget_soon_ms(action->ocf, BUDGET_RECORD, RECORD_STORE_PROMPT_MS);
+    return record_store_group.read(&action->store, &record) == 0 &&
+           record.term > 0;
+}
+
+/*
+ * Once the database has had a primary, no other server is spared, because
+ * clients could write to both. A new resource's first stop may come before its
+ * replica group runs, so an unreadable record spares the server.
+ */
+static enum database_takeover judge_takeover(struct ocf *ocf)
 {
     struct action action;
 
     action_begin(&action, ocf);
     action.database.deadline_ms = budget_action_ms(ocf, BUDGET_QUICK);
-    const bool may = action.kind->take_over(action.failover.driver_context);
+    enum database_takeover takeover =
+        action.kind->take_over(action.failover.driver_context);
 
+    if (takeover != DATABASE_TAKEOVER_PAST && has_had_primary(&action))
+        takeover = DATABASE_TAKEOVER_PAST;
     action_end(&action);
-    return may;
+    return takeover;
 }
 
 int halt_unmanaged(struct ocf *ocf, int refused)
@@ -126,7 +144,9 @@ int halt_unmanaged(struct ocf *ocf, int refused)
 
     if (kind->find_unmanaged(ocf) == 0)
         return OCF_SUCCESS;
-    if (!may_take_over(ocf)) {
+    const enum database_takeover takeover = judge_takeover(ocf);
+
+    if (takeover == DATABASE_TAKEOVER_REFUSED) {
         ocf_log(ocf, LOG_WARNING,
                 "the cluster cannot take over the server that runs here, and "
                 "leaves it running");
@@ -134,14 +154,22 @@ int halt_unmanaged(struct ocf *ocf, int refused)
     }
     /* The next round finds processes that a killed server has left behind. */
     while ((pid = kind->find_unmanaged(ocf)) != 0) {
+        const bool in_time = ocf_now_ms() < ocf_deadline_ms(ocf);
+
         ocf_log(
             ocf, LOG_WARNING,
             "shutting down a server that the cluster did not start (pid %d)",
             (int)pid);
-        if (ocf_now_ms() >= ocf_deadline_ms(ocf) ||
-            (!unmanaged_end(pid, kind->stop_signal,
-                            budget_action_ms(ocf, BUDGET_WAIT)) &&
-             !unmanaged_end(pid, SIGKILL, ocf_deadline_ms(ocf))))
+        if (in_time && unmanaged_end(pid, kind->stop_signal,
+                                     budget_action_ms(ocf, BUDGET_WAIT)))
+            continue;
+        /* It may have the only copy of the data, and still be saving them. */
+        if (in_time && takeover == DATABASE_TAKEOVER_READY)
+            return OCF_FAIL(ocf, refused,
+                            "the running server (pid %d) has not finished its "
+                            "shutdown: wait for that, or see its log",
+                            (int)pid);
+        if (!in_time || !unmanaged_end(pid, SIGKILL, ocf_deadline_ms(ocf)))
             return OCF_FAIL(
                 ocf, OCF_ERR_GENERIC,
                 "a server that the cluster did not start does not end, "

@@ -2,8 +2,9 @@
  *
  * WHAT
  *   A server that hangs is killed, so that another node can take over without waiting for
- *   the time-outs of demote and stop. One that the cluster did not start is shut down,
- *   unless its data are new to the cluster, which could not start it again.
+ *   the time-outs of demote and stop. One that the cluster did not start is shut down.
+ *   Until the database's first promotion, one whose data are new to the cluster is never killed,
+ *   and keeps running if the cluster could not start it again.
  *
  * INVARIANTS (tests/ocf/database)
  *   A server is killed only if it hangs on a full disk; or has not answered for stall_timeout (pulse.h),
@@ -40,7 +41,7 @@ void halt_if_writable(const struct action *action,
 bool halt_find_unmanaged(const struct ocf *ocf);
 
 /* Shuts such a server down. An enum ocf_exit: `refused`, with a reason, if it has to stay
- * (database_kind.take_over). It has never been part of the database then, so a stop may succeed. */
+ * (database_kind.take_over) or has not ended yet. It has never been part of the database then, so a stop may succeed. */
 int halt_unmanaged(struct ocf *ocf, int refused);
 
 #endif

@@ -112,14 +112,16 @@ static int check(const struct ocf *ocf)
     return code;
 }
 
-static bool take_over(void *context)
+static enum database_takeover take_over(void *context)
 {
     const struct ocf *ocf = ((struct pgsql_session *)context)->ocf;
     struct pgsql_paths paths;
 
-    return !pgsql_paths_find_data(ocf, &paths) ||
-           pgsql_paths_has(&paths, "hotwarm.origin") ||
-           check(ocf) == OCF_SUCCESS;
+    if (!pgsql_paths_find_data(ocf, &paths) ||
+        pgsql_paths_has(&paths, "hotwarm.origin"))
+        return DATABASE_TAKEOVER_PAST;
+    return check(ocf) == OCF_SUCCESS ? DATABASE_TAKEOVER_READY
+                                     : DATABASE_TAKEOVER_REFUSED;
 }
 
 static void *enter(const struct database *database)

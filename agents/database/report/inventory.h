@@ -1,7 +1,7 @@
 /* inventory: what a probe has found on a node, before the cluster has taken over its server.
  *
  * WHAT
- *   Only for `hotwarm adopt --check`: no decision of an agent depends on it. The replica group
+ *   Only for `hotwarm adopt`: no decision of an agent depends on it. The replica group
  *   keeps it under hotwarm:inventory:RESOURCE:NODE, as lines of a name and a value:
  *
  *      at 1798246800000

@@ -265,11 +265,13 @@ static bool write_rehearsal(const struct options *options, const char *file)
     char name[MYSQL_CONFIG_NAME_BYTES];
     struct argv plugins = {0};
     struct buf text = {0};
-    bool ok = mysql_conn_exec(
-        conn, "SELECT plugin_name FROM information_schema.plugins WHERE "
-              "plugin_library IS NOT NULL");
+    bool ok = conn == NULL ||
+              mysql_conn_exec(
+                  conn, "SELECT plugin_name FROM information_schema.plugins "
+                        "WHERE plugin_library IS NOT NULL");
 
-    for (; *mysql_conn_text(conn, "plugin_name") != '\0'; mysql_conn_next(conn))
+    for (; conn != NULL && *mysql_conn_text(conn, "plugin_name") != '\0';
+         mysql_conn_next(conn))
         argv_add(&plugins, "%s", mysql_conn_text(conn, "plugin_name"));
     for (size_t i = 0; i < options->files.lines.count; i++) {
         const char *line = options->files.lines.words[i];
@@ -289,8 +291,12 @@ static bool write_rehearsal(const struct options *options, const char *file)
 /* False: there is no result. */
 static bool judge_by_rehearsal(struct options *options)
 {
-    const bool mysql = !mysql_conn_is_mariadb(options->session->conn);
+    struct mysql_conn *conn = options->session->conn;
     char path[MYSQL_PATH_BYTES], error[LAUNCH_LINE_MAX];
+    const bool mysql =
+        conn != NULL
+            ? !mysql_conn_is_mariadb(conn)
+            : mysql_config_product(options->ocf, error) == MYSQL_ORACLE;
     struct argv overrides = {0};
     int rc;
 
@@ -536,6 +542,30 @@ static void make_run_directories(const struct ocf *ocf)
     mkdir(paths_run_dir(), 0755);
     mkdir(run_dir_of(ocf)->path, 0755);
     umask(mask);
+}
+
+bool mysql_accepted_try(const struct mysql_session *session)
+{
+    const struct ocf *ocf = session->ocf;
+    struct options options;
+
+    make_run_directories(ocf);
+    begin(&options, ocf);
+    options.session = session;
+    mysql_paths_find_datadir(ocf, options.datadir);
+    judge_by_rehearsal(&options);
+    const bool may_be_plugins = *options.why != '\0' && session->conn == NULL;
+
+    if (*options.why == '\0')
+        judge_named_files(&options);
+    const bool accepted = *options.why == '\0';
+
+    if (!accepted)
+        ocf_reason(ocf, "%s%s", options.why,
+                   may_be_plugins ? " (a plugin's option needs loose-)" : "");
+    mysql_paths_remove(ocf, MYSQL_IN_RUN, REHEARSAL);
+    end(&options);
+    return accepted;
 }
 
 void mysql_accepted_choose(const struct ocf *ocf, bool failed)

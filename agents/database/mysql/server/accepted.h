@@ -29,6 +29,10 @@ bool mysql_accepted_write_rehearsal(const struct mysql_session *session,
 /* Whether the server runs with the kept file. `why` gets the server's error, which may quote a value. */
 bool mysql_accepted_is_in_use(const struct ocf *ocf, struct buf *why);
 
+/* Before a takeover: false, with a reason, if the server would not start with its files. Without a
+ * connection, the session cannot tell which plugins are installed. */
+bool mysql_accepted_try(const struct mysql_session *session);
+
 /* Before a start: decides which files it uses (mysql_config_use). `failed`: the previous start did
  * not finish. */
 void mysql_accepted_choose(const struct ocf *ocf, bool failed);

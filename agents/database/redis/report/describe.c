@@ -102,6 +102,9 @@ static void add_configured(void *settings, const char *name, const char *rest)
     "accounts|stop-writes-on-bgsave-error|replica-@(serve-stale-data|read-"    \
     "only|ignore-*)|shutdown-on-sigterm|"
 
+static const char *const own_accounts[] = {"hotwarm-agent", "hotwarm-standby-*",
+                                           NULL};
+
 static void add_account(void *names, const char *directive, const char *rest)
 {
     char name[REDIS_SETTING_BYTES];
@@ -125,16 +128,40 @@ static bool list_saved_accounts(const struct redis_session *redis,
                              redis->config.uid, add_account, names, why) == 0;
 }
 
+static bool is_listed(struct buf *names, const char *name)
+{
+    char word[REDIS_SETTING_BYTES + 2];
+
+    snprintf(word, sizeof word, " %s ", name);
+    return strstr(buf_text(names), word) != NULL;
+}
+
+bool redis_describe_unsaved_account(const struct redis_session *redis,
+                                    char name[REDIS_SETTING_BYTES])
+{
+    const struct redisReply *users = REDIS_COMMAND(redis->conn, "ACL", "USERS");
+    struct buf saved = {0};
+    const bool known = users != NULL && list_saved_accounts(redis, &saved);
+
+    *name = '\0';
+    for (size_t i = 0; known && i < users->elements; i++) {
+        const char *user = users->element[i]->str;
+
+        if (user != NULL && !settings_match(own_accounts, user) &&
+            !is_listed(&saved, user))
+            snprintf(name, REDIS_SETTING_BYTES, "%s", user);
+    }
+    buf_free(&saved);
+    return *name != '\0';
+}
+
 /* Redis does not replicate them. Their rules are left out: equal ones are listed differently by
  * each server. */
 static void add_accounts(const struct redis_session *redis,
                          struct settings *settings)
 {
-    static const char *const own[] = {"hotwarm-agent", "hotwarm-standby-*",
-                                      NULL};
     const struct redisReply *users = REDIS_COMMAND(redis->conn, "ACL", "USERS");
     struct buf names = {0}, saved = {0};
-    char word[REDIS_SETTING_BYTES + 2];
 
     if (users == NULL)
         return;
@@ -143,11 +170,10 @@ static void add_accounts(const struct redis_session *redis,
     for (size_t i = 0; i < users->elements; i++) {
         const char *name = users->element[i]->str;
 
-        if (name == NULL || settings_match(own, name))
+        if (name == NULL || settings_match(own_accounts, name))
             continue;
         buf_printf(&names, "%s%s", names.len > 0 ? " " : "", name);
-        snprintf(word, sizeof word, " %s ", name);
-        if (known && strstr(buf_text(&saved), word) == NULL)
+        if (known && !is_listed(&saved, name))
             settings_add_unsaved_account(settings, name);
     }
     settings_add(settings, "accounts", buf_text(&names), true);

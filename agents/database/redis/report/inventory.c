@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "agents/database/redis/report/describe.h"
 #include "agents/database/redis/server/accepted.h"
 #include "agents/database/redis/server/paths.h"
 #include "agents/database/redis/session.h"
@@ -102,6 +103,13 @@ static void note_save(void *has_rule, const char *name, const char *rest)
         *(bool *)has_rule = strpbrk(rest, "0123456789") != NULL;
 }
 
+/* Whether the next start loads an append-only file, and not the dump. */
+static bool loads_aof(const struct redis_config *config)
+{
+    return strcasecmp(config->values[REDIS_SET_APPENDONLY], "yes") == 0 &&
+           redis_persistence_has_aof(config);
+}
+
 static bool is_persistent(const struct redis_session *redis)
 {
     char why[REDIS_CONFIG_WHY_BYTES];
@@ -109,45 +117,97 @@ static bool is_persistent(const struct redis_session *redis)
 
     redis_config_each(redis_paths_config(redis->ocf), redis->config.uid,
                       note_save, &has_rule, why);
-    return has_rule || redis_persistence_has_aof(&redis->config);
+    return has_rule || loads_aof(&redis->config);
 }
 
-/*
- * The next start reads the files that redis.conf names, whatever CONFIG SET has
- * changed. Unless that is an append-only file, it needs a dump.
- */
-static bool will_save(struct redis_session *redis)
+/* The next start has only what the files say, whatever CONFIG SET and ACL SETUSER have changed. */
+static bool matches_files(const struct redis_session *redis)
+{
+    const struct redis_config *config = &redis->config;
+    char value[REDIS_SETTING_BYTES];
+
+    if (loads_aof(config) &&
+        redis_conn_config_is(redis->conn, "appendonly", "no"))
+        return OCF_FAIL(redis->ocf, false,
+                        "the running server has appendonly no, so a start "
+                        "would load old data: send it CONFIG REWRITE");
+    if (redis_conn_config_get(redis->conn, "dbfilename", value, sizeof value) &&
+        strcmp(value, config->values[REDIS_SET_DBFILENAME]) != 0)
+        return OCF_FAIL(redis->ocf, false,
+                        "the running server has another dbfilename than its "
+                        "file: send it CONFIG REWRITE");
+    return !redis_describe_unsaved_account(redis, value) ||
+           OCF_FAIL(redis->ocf, false,
+                    "the running server's user %.40s is in no file: send it %s",
+                    value,
+                    *config->values[REDIS_SET_ACLFILE] != '\0'
+                        ? "ACL SAVE"
+                        : "CONFIG REWRITE");
+}
+
+static bool keeps_data(struct redis_session *redis)
 {
     char why[REDIS_WHY_BYTES];
 
-    if (redis_persistence_has_aof(&redis->config))
-        return true;
-    struct redis_conn *conn = connect_to(redis, why);
-    const bool saves =
-        conn != NULL && redis_conn_auth(conn, &redis->logins.admin) &&
-        REDIS_COMMAND(conn, "CONFIG", "SET", "shutdown-on-sigterm", "save");
-
-    redis_conn_close(conn);
-    return saves || is_persistent(redis) ||
+    redis->conn = connect_to(redis, why);
+    if (redis->conn != NULL &&
+        redis_conn_auth(redis->conn, &redis->logins.admin)) {
+        if (!matches_files(redis))
+            return false;
+        if (loads_aof(&redis->config) ||
+            REDIS_COMMAND(redis->conn, "CONFIG", "SET", "shutdown-on-sigterm",
+                          "save"))
+            return true;
+    }
+    return is_persistent(redis) ||
            OCF_FAIL(redis->ocf, false,
-                    "the running server saves no data, and refuses the agent: "
-                    "send it SHUTDOWN SAVE");
+                    "the agent cannot make the running server save its data: "
+                    "unless it is saving, send it SHUTDOWN SAVE");
 }
 
-bool redis_inventory_take_over(void *context)
+static bool would_start(const struct ocf *ocf)
+{
+    char fault[REDIS_CONFIG_WHY_BYTES];
+
+    return redis_paths_check(ocf) == OCF_SUCCESS &&
+           (redis_accepted_judge(ocf, false, fault) != LAST_GOOD_REJECTED ||
+            OCF_FAIL(ocf, false, "%s", fault));
+}
+
+static bool is_new(const struct redis_config *config)
+{
+    const struct smallfile_dir data = redis_config_dir(config);
+
+    return !smallfile_exists(&data, REDIS_FILE_HISTORY);
+}
+
+enum database_takeover redis_inventory_take_over(void *context)
 {
     struct redis_session *redis = context;
-    char why[REDIS_WHY_BYTES], fault[REDIS_CONFIG_WHY_BYTES];
+    char why[REDIS_WHY_BYTES];
     const bool has_login = redis_session_read_accepted(redis, why);
-    const struct smallfile_dir data = redis_config_dir(&redis->config);
 
-    if (smallfile_exists(&data, REDIS_FILE_HISTORY))
-        return true;
+    if (!is_new(&redis->config))
+        return DATABASE_TAKEOVER_PAST;
     if (!has_login)
-        return OCF_FAIL(redis->ocf, false, "%s", why);
-    if (redis_paths_check(redis->ocf) != OCF_SUCCESS)
-        return false;
-    if (redis_accepted_judge(redis->ocf, false, fault) == LAST_GOOD_REJECTED)
-        return OCF_FAIL(redis->ocf, false, "%s", fault);
-    return will_save(redis);
+        return OCF_FAIL(redis->ocf, DATABASE_TAKEOVER_REFUSED, "%s", why);
+    return would_start(redis->ocf) && keeps_data(redis)
+               ? DATABASE_TAKEOVER_READY
+               : DATABASE_TAKEOVER_REFUSED;
+}
+
+int redis_inventory_check(const struct ocf *ocf)
+{
+    char why[REDIS_CONFIG_WHY_BYTES];
+    struct redis_config config;
+    const int code = redis_paths_check(ocf);
+
+    if (code == OCF_SUCCESS &&
+        redis_config_read(redis_paths_config(ocf), redis_paths_uid(ocf),
+                          &config, why) == 0 &&
+        is_new(&config) && redis_paths_find_unmanaged(ocf, &config) != 0)
+        ocf_reason(ocf, "the running server will restart: first save the "
+                        "values of any CONFIG SET with CONFIG REWRITE");
+    explicit_bzero(&config, sizeof config);
+    return code;
 }

@@ -8,7 +8,8 @@
 void redis_inventory_take(const struct database *database,
                           struct inventory *inventory);
 
-/* Implements database_kind.take_over. */
-bool redis_inventory_take_over(void *context);
+/* Implement database_kind.take_over and database_kind.check. */
+enum database_takeover redis_inventory_take_over(void *context);
+int redis_inventory_check(const struct ocf *ocf);
 
 #endif
