@@ -11,7 +11,14 @@
 #ifndef HOTWARM_AGENTS_COMMON_LIBRARY_H
 #define HOTWARM_AGENTS_COMMON_LIBRARY_H
 
+#include <openssl/opensslv.h>
 #include <stddef.h>
+
+#ifdef OPENSSL_SHLIB_VERSION
+#define LIBRARY_CRYPTO "libcrypto.so." OPENSSL_MSTR(OPENSSL_SHLIB_VERSION)
+#else
+#define LIBRARY_CRYPTO "libcrypto.so." SHLIB_VERSION_NUMBER
+#endif
 
 struct library_function {
     const char *name;

@@ -18,6 +18,7 @@ driver_sources += \
 	agents/database/redis/replication/resync.c agents/database/redis/replication/resync.h \
 	agents/database/redis/replication/status.c agents/database/redis/replication/status.h \
 	agents/database/redis/replication/sync.c agents/database/redis/replication/sync.h \
+	agents/database/redis/report/accounts.c agents/database/redis/report/accounts.h \
 	agents/database/redis/report/compare.c agents/database/redis/report/compare.h \
 	agents/database/redis/report/describe.c agents/database/redis/report/describe.h \
 	agents/database/redis/report/inspect.c agents/database/redis/report/inspect.h \

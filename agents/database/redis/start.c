@@ -23,7 +23,7 @@
 #include "agents/database/server/startup.h"
 #include "agents/database/server/unit.h"
 
-enum { STOP_MS = 3600000, BACKLOG_BYTES = 64 << 20, BACKLOG_SHARE = 16 };
+enum { STOP_MS = 3600000 };
 enum { OUTPUT_BYTES = 8192, PAUSE_MS = 10, SECOND_START_MS = 3000 };
 
 /* A full disk can leave an empty RDB file, with which the server does not start. */
@@ -61,20 +61,6 @@ static void add_addresses(struct argv *argv, const char *text)
         argv_add(argv, "%.*s", (int)len, text);
         text += len;
     }
-}
-
-/*
- * The server's default backlog overflows so quickly that each failover would
- * need a full copy. But the backlog counts towards maxmemory, so it gets at
- * most a small share of that.
- */
-static void add_backlog(struct argv *argv, uint64_t maxmemory)
-{
-    uint64_t share = maxmemory / BACKLOG_SHARE;
-
-    argv_add(argv, "--repl-backlog-size");
-    argv_add(argv, "%" PRIu64,
-             share > 0 && share < BACKLOG_BYTES ? share : BACKLOG_BYTES);
 }
 
 /* `output`: a file for what the server prints; NULL: the journal. */
@@ -135,8 +121,10 @@ static int launch(const struct ocf *ocf, const struct redis_config *config,
         add_option(&argv, "--appendonly", "no");
     if (redis_persistence_has_old_aof(config))
         add_option(&argv, "--" REDIS_SERVE_STALE, "yes");
-    if (config->values[REDIS_SET_BACKLOG][0] == '\0')
-        add_backlog(&argv, redis_config_maxmemory(config));
+    if (config->values[REDIS_SET_BACKLOG][0] == '\0') {
+        argv_add(&argv, "--repl-backlog-size");
+        argv_add(&argv, "%" PRIu64, redis_config_derive_backlog(config));
+    }
     /* Each address is a separate argument. */
     argv_add(&argv, "--bind");
     add_addresses(&argv, ocf_text(ocf, REDIS_BIND));

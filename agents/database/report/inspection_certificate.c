@@ -10,12 +10,6 @@
 #include "agents/common/library.h"
 #include "agents/database/report/inspection.h"
 
-#ifdef OPENSSL_SHLIB_VERSION
-#define LIBRARY "libcrypto.so." OPENSSL_MSTR(OPENSSL_SHLIB_VERSION)
-#else
-#define LIBRARY "libcrypto.so." SHLIB_VERSION_NUMBER
-#endif
-
 #define FUNCTIONS(F)                                                           \
     F(PEM_read_X509)                                                           \
     F(X509_get0_notBefore)                                                     \
@@ -160,7 +154,7 @@ void inspection_certificate(struct inspection *inspection, const char *path,
     if (file == NULL)
         return;
     if (library.handle == NULL)
-        library.handle = library_open(LIBRARY, "libssl3 or openssl-libs",
+        library.handle = library_open(LIBRARY_CRYPTO, "libssl3 or openssl-libs",
                                       functions, why, sizeof why);
     if (library.handle == NULL)
         inspection_fail(inspection, PRECONDITION_CERTIFICATE,

@@ -4,9 +4,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 #include "agents/database/redis/replication/resync.h"
+#include "agents/database/redis/report/accounts.h"
 #include "agents/database/redis/server/paths.h"
 #include "agents/database/redis/session.h"
 #include "agents/database/runtime/budget.h"
@@ -102,83 +102,20 @@ static void add_configured(void *settings, const char *name, const char *rest)
     "accounts|stop-writes-on-bgsave-error|replica-@(serve-stale-data|read-"    \
     "only|ignore-*)|shutdown-on-sigterm|"
 
-static const char *const own_accounts[] = {"hotwarm-agent", "hotwarm-standby-*",
-                                           NULL};
-
-static void add_account(void *names, const char *directive, const char *rest)
+/* The agent derives it at the start from maxmemory, which may have changed since. CONFIG REWRITE
+ * writes that value into the file, which leaves nothing for a restart to do. */
+static const char *describe_backlog(const struct redis_session *redis,
+                                    const char *value)
 {
-    char name[REDIS_SETTING_BYTES];
+    const char *line = redis->config.values[REDIS_SET_BACKLOG];
+    const uint64_t bytes = redis_config_derive_backlog(&redis->config);
 
-    if (strcasecmp(directive, "user") == 0 &&
-        redis_config_next_argument(&rest, name, sizeof name))
-        buf_printf(names, "%s ", name);
-}
-
-/* Adds those that a start would create, each followed by a blank. False: they are unknown. */
-static bool list_saved_accounts(const struct redis_session *redis,
-                                struct buf *names)
-{
-    const char *file = redis->config.values[REDIS_SET_ACLFILE];
-    char path[REDIS_PATH_BYTES], why[REDIS_CONFIG_WHY_BYTES];
-
-    redis_config_path(&redis->config, file, path, sizeof path);
-    buf_printf(names, " default ");
-    return redis_config_each(*file != '\0' ? path
-                                           : redis_paths_config(redis->ocf),
-                             redis->config.uid, add_account, names, why) == 0;
-}
-
-static bool is_listed(struct buf *names, const char *name)
-{
-    char word[REDIS_SETTING_BYTES + 2];
-
-    snprintf(word, sizeof word, " %s ", name);
-    return strstr(buf_text(names), word) != NULL;
-}
-
-bool redis_describe_unsaved_account(const struct redis_session *redis,
-                                    char name[REDIS_SETTING_BYTES])
-{
-    const struct redisReply *users = REDIS_COMMAND(redis->conn, "ACL", "USERS");
-    struct buf saved = {0};
-    const bool known = users != NULL && list_saved_accounts(redis, &saved);
-
-    *name = '\0';
-    for (size_t i = 0; known && i < users->elements; i++) {
-        const char *user = users->element[i]->str;
-
-        if (user != NULL && !settings_match(own_accounts, user) &&
-            !is_listed(&saved, user))
-            snprintf(name, REDIS_SETTING_BYTES, "%s", user);
-    }
-    buf_free(&saved);
-    return *name != '\0';
-}
-
-/* Redis does not replicate them. Their rules are left out: equal ones are listed differently by
- * each server. */
-static void add_accounts(const struct redis_session *redis,
-                         struct settings *settings)
-{
-    const struct redisReply *users = REDIS_COMMAND(redis->conn, "ACL", "USERS");
-    struct buf names = {0}, saved = {0};
-
-    if (users == NULL)
-        return;
-    const bool known = list_saved_accounts(redis, &saved);
-
-    for (size_t i = 0; i < users->elements; i++) {
-        const char *name = users->element[i]->str;
-
-        if (name == NULL || settings_match(own_accounts, name))
-            continue;
-        buf_printf(&names, "%s%s", names.len > 0 ? " " : "", name);
-        if (known && !is_listed(&saved, name))
-            settings_add_unsaved_account(settings, name);
-    }
-    settings_add(settings, "accounts", buf_text(&names), true);
-    buf_free(&names);
-    buf_free(&saved);
+    if (*line == '\0')
+        return "(derived)";
+    if (redis_config_bytes(line) != bytes || redis_config_bytes(value) != bytes)
+        return value;
+    settings_note_applied(redis->ocf, "repl-backlog-size");
+    return "(derived)";
 }
 
 static void add_settings(const struct redis_session *redis,
@@ -194,17 +131,16 @@ static void add_settings(const struct redis_session *redis,
         const char *name = all->element[i]->str;
         const char *value = all->element[i + 1]->str;
 
-        /* The agent derives it at the start from maxmemory, which may have changed since. */
-        if (name != NULL && strcmp(name, "repl-backlog-size") == 0 &&
-            *redis->config.values[REDIS_SET_BACKLOG] == '\0')
-            value = "(derived)";
-        if (name != NULL && value != NULL &&
-            !settings_match(own_settings, name) &&
+        if (name == NULL || value == NULL)
+            continue;
+        if (strcmp(name, "repl-backlog-size") == 0)
+            value = describe_backlog(redis, value);
+        if (!settings_match(own_settings, name) &&
             !settings_match(aliases, name))
             settings_add(settings, name, value,
                          settings_match(plain_settings, name));
     }
-    add_accounts(redis, settings);
+    redis_accounts_describe(redis, settings);
     buf_printf(&settings->exempt, PASSING);
     settings->families = families;
     settings->has_files =

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "agents/database/redis/report/describe.h"
+#include "agents/database/redis/report/accounts.h"
 #include "agents/database/redis/server/accepted.h"
 #include "agents/database/redis/server/paths.h"
 #include "agents/database/redis/session.h"
@@ -136,7 +136,7 @@ static bool matches_files(const struct redis_session *redis)
         return OCF_FAIL(redis->ocf, false,
                         "the running server has another dbfilename than its "
                         "file: send it CONFIG REWRITE");
-    return !redis_describe_unsaved_account(redis, value) ||
+    return !redis_accounts_find_missing(redis, value) ||
            OCF_FAIL(redis->ocf, false,
                     "the running server's user %.40s is in no file: send it %s",
                     value,

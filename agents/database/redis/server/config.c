@@ -14,6 +14,7 @@
 #include "lib/textfile.h"
 
 enum { FILE_MAX = 1024 * 1024, DEPTH = 16 };
+enum { BACKLOG_BYTES = 64 << 20, BACKLOG_SHARE = 16 };
 
 /* A setting can have two names: the "replica" and the "slave" spelling. */
 static const struct {
@@ -271,16 +272,33 @@ void redis_config_path(const struct redis_config *config, const char *value,
 }
 
 /* "k" is 1000 and "kb" is 1024; likewise "m" and "g". */
-uint64_t redis_config_maxmemory(const struct redis_config *config)
+uint64_t redis_config_bytes(const char *value)
 {
     static const char units[] = "kmg";
     char *unit;
-    uint64_t bytes = strtoull(config->values[REDIS_SET_MAXMEMORY], &unit, 10);
+    uint64_t bytes = strtoull(value, &unit, 10);
     const char *found = *unit != '\0' ? strchr(units, *unit | 0x20) : NULL;
 
     for (const char *at = units; found != NULL && at <= found; at++)
         bytes *= unit[1] != '\0' ? 1024 : 1000;
     return bytes;
+}
+
+uint64_t redis_config_maxmemory(const struct redis_config *config)
+{
+    return redis_config_bytes(config->values[REDIS_SET_MAXMEMORY]);
+}
+
+/*
+ * The server's default backlog overflows so quickly that each failover would
+ * need a full copy. But the backlog counts towards maxmemory, so it gets at
+ * most a small share of that.
+ */
+uint64_t redis_config_derive_backlog(const struct redis_config *config)
+{
+    const uint64_t share = redis_config_maxmemory(config) / BACKLOG_SHARE;
+
+    return share > 0 && share < BACKLOG_BYTES ? share : BACKLOG_BYTES;
 }
 
 bool redis_config_replicates_with_tls(const struct redis_config *config)

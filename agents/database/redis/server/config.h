@@ -91,8 +91,14 @@ void redis_config_path(const struct redis_config *config, const char *value,
 /* Makes `stamp` depend on that file too. */
 void redis_config_stamp_file(struct redis_config *config, const char *name);
 
+/* Reads a size such as 64mb. */
+uint64_t redis_config_bytes(const char *value);
+
 /* In bytes. 0: no limit. */
 uint64_t redis_config_maxmemory(const struct redis_config *config);
+
+/* The repl-backlog-size, in bytes, that the agent sets if the files have none. */
+uint64_t redis_config_derive_backlog(const struct redis_config *config);
 
 /* True with tls-replication, and also if tls-port is the only port. */
 bool redis_config_replicates_with_tls(const struct redis_config *config);

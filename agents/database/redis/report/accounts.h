@@ -1,0 +1,17 @@
+/* accounts: compares the running server's ACL users with those that a start would create. */
+#ifndef HOTWARM_AGENTS_DATABASE_REDIS_REPORT_ACCOUNTS_H
+#define HOTWARM_AGENTS_DATABASE_REDIS_REPORT_ACCOUNTS_H
+
+#include "agents/database/redis/session.h"
+#include "agents/database/report/settings.h"
+
+/* Adds the users' names as the setting `accounts`. A user is unsaved if the files lack it or one of its
+ * passwords, or would enable it again. Rights are not compared, because the server respells them. */
+void redis_accounts_describe(const struct redis_session *redis,
+                             struct settings *settings);
+
+/* Whether the server has a user that no file has. Sets `name` to one of them. */
+bool redis_accounts_find_missing(const struct redis_session *redis,
+                                 char name[REDIS_SETTING_BYTES]);
+
+#endif
