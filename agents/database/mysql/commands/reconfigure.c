@@ -30,6 +30,10 @@ static const char AT_START[] =
 static const char DERIVED[] = "@(@(thread|host)_cache_size|table_definition_"
                               "cache|innodb_io_capacity_max)";
 
+/* A start lowers them to the system's limit, and never rounds them. */
+static const char OF_FILES[] =
+    "@(open_files_limit|max_connections|table_open_cache)";
+
 /* Options that are no variables. */
 static const char ONLY_OPTIONS[] =
     "@(plugin_load?(_add)|transaction_isolation|performance_schema_@("
@@ -266,7 +270,8 @@ static int check_granted(struct mysql_conn *conn, const char *const *words)
 
     return mysql_variable_unit_of(got) == 1 &&
            atof(got) < atof(wanted) * (double)mysql_variable_unit_of(wanted) &&
-           !mysql_variable_is_near(wanted, got) &&
+           (config_task_matches(OF_FILES, name) ||
+            !mysql_variable_is_near(wanted, got)) &&
            ORDER_TASK_FAIL(
                "the server has started with %s=%s instead of %s: "
                "set at most that, or first raise the limit that its "
