@@ -143,11 +143,12 @@ static int restart(struct config_change *change)
         !(any_is(change, "restarted") ||
           (!CONFIG_IS(change, UNDOES) && any_is(change, "pending"))))
         return COMMAND_GOOD;
-    return restart_in_turn(
-        change->order->call, change->order->resource,
-        &(struct restart_guide){before_restart, after_restart, change,
-                                !CONFIG_IS(change, UNDOES) &&
-                                    !change->order->resumes});
+    return restart_in_turn(change->order->call, change->order->resource,
+                           &(struct restart_guide){before_restart,
+                                                   after_restart, change,
+                                                   !CONFIG_IS(change, UNDOES) &&
+                                                       !change->order->resumes,
+                                                   CONFIG_IS(change, UNDOES)});
 }
 
 static int undo_on(struct config_change *change, const char *node)

@@ -14,6 +14,8 @@ struct restart_guide {
     int (*after)(void *context, const char *node);
     void *context;
     bool asks; /* on a terminal, before settings or work are lost */
+    bool
+        undoes; /* so untouched servers keep running, with whatever they have pending */
 };
 
 /* Without a guide, it only checks. COMMAND_UNSAFE: refused. */

@@ -50,6 +50,16 @@ static int give_up(const struct restart *restart, const json_t *findings,
         tree_has(first, "command") ? " See hotwarm doctor." : "");
 }
 
+static void ignore_other_nodes(json_t *result, const char *node)
+{
+    for (size_t i = tree_size(result, "findings"); i-- > 0;) {
+        const json_t *finding = tree_item(result, "findings", i);
+
+        if (tree_has(finding, "node") && !tree_is(finding, "node", node))
+            json_array_remove(tree_list(result, "findings"), i);
+    }
+}
+
 int restart_steps_await(const struct restart *restart, const char *node)
 {
     uint64_t deadline_ms = ocf_now_ms() + restart->timeout_s * 1000;
@@ -63,6 +73,9 @@ int restart_steps_await(const struct restart *restart, const char *node)
         group_read_now(&group, restart->call, restart->name, true);
         const json_t *member = tree_find(group.tree, "members", "node", node);
         restart_check_servers(&group, restart->call, now);
+        /* Without a plan, no further restart follows. Another standby may still await the same repair. */
+        if (restart->planned == NULL)
+            ignore_other_nodes(now, node);
         if (!tree_get_flag(member, "sound") && !restart_check_is_refused(now))
             findings_add_diagnosis(now, SEVERITY_ERROR, group.name, member);
         if (move_is_interrupted())
@@ -256,7 +269,11 @@ int restart_steps_run(const struct restart *restart)
     const size_t planned = tree_size(restart->result, "steps");
     const int code = run_steps(restart, 0);
 
-    if (code != COMMAND_GOOD)
+    if (code != COMMAND_GOOD ||
+        (restart->guide != NULL && restart->guide->undoes &&
+         !tree_get_flag(
+             tree_find(restart->result, "steps", "action", "switchover"),
+             "done")))
         return code;
     find_pending(restart, false);
     return run_steps(restart, planned);

@@ -17,7 +17,8 @@ int restart_steps_run(const struct restart *restart);
 int restart_steps_run_and_report(const struct restart *restart,
                                  const struct group *group);
 
-/* Waits until restart_check_servers has no objection, and the server on `node` is sound. */
+/* Waits until restart_check_servers has no objection, and the server on `node` is sound.
+ * Without a plan, the faults of other nodes do not count. */
 int restart_steps_await(const struct restart *restart, const char *node);
 
 #endif
