@@ -158,9 +158,12 @@ static void print_differences(const json_t *result)
     if (json_array_size(rows) > 0) {
         puts("\nSettings that differ between nodes:");
         text_table(rows, NULL, "SETTING:name", "NODE:node", "VALUE:text");
-        printf("To give a standby that has missed a change the primary's "
-               "files, type:\n    hotwarm config %s copy NODE\n",
-               tree_get_text(result, "name"));
+        printf("To give all nodes one value, type:\n"
+               "    hotwarm config %s set NAME=VALUE\n"
+               "If a standby has only missed an edit of the main "
+               "configuration file, type:\n"
+               "    hotwarm config %s copy NODE\n",
+               tree_get_text(result, "name"), tree_get_text(result, "name"));
     }
     json_decref(rows);
 }
