@@ -127,8 +127,14 @@ int config_copy_run(struct config_change *change, const char *node)
                               "%s is offline, a witness, or a standby whose "
                               "restart needs --without-redundancy",
                               node);
-    if (copy_files(change, node, false) != COMMAND_GOOD)
+    if (copy_files(change, node, false) != COMMAND_GOOD) {
+        cluster_note(change->result,
+                     "If the primary's files name another file, put that on %s "
+                     "first. If %s needs lines of its own, move them to an "
+                     "included file, which is not copied.",
+                     node, node);
         return COMMAND_UNSAFE;
+    }
     if (!order->resumes)
         config_state_prepare_note(order, CONFIG_COPY, node);
     if (change->only_checks ||

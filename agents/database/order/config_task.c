@@ -119,6 +119,11 @@ static bool is_in_force(struct config_setting *setting)
 
 /* --- editing --- */
 
+static bool is_among(const char *pattern, const char *name)
+{
+    return pattern != NULL && config_task_matches(pattern, name);
+}
+
 static void add_line(const struct job *job, struct buf *text)
 {
     const char quote = job->driver->quote;
@@ -135,8 +140,8 @@ static void add_line(const struct job *job, struct buf *text)
 
 /*
  * A rival is an include, or the same setting under another heading that the
- * server reads. The edit leaves it in place, and it would override an earlier
- * line. Returns the number of lines up to the last rival.
+ * server reads or for several classes. The edit leaves it in place, and it would
+ * override an earlier line. Returns the number of lines up to the last rival.
  */
 static size_t count_rivals(struct job *job, const struct argv *lines)
 {
@@ -156,15 +161,26 @@ static size_t count_rivals(struct job *job, const struct argv *lines)
         const bool rival = other && strcasecmp(name, job->setting.name) == 0;
 
         job->grouped |= rival;
-        if (rival || config_task_matches("*([ \t!])include*", line))
+        if (rival || config_task_matches("*([ \t!])include*", line) ||
+            (strcmp(name, job->setting.name) == 0 &&
+             is_among(driver->classed, name)))
             count = i + 1;
     }
     return count;
 }
 
-static bool is_among(const char *pattern, const char *name)
+static bool has_other_class(const char *line, const char *value)
 {
-    return pattern != NULL && config_task_matches(pattern, name);
+    char class[CONFIG_NAME_BYTES];
+
+    for (line += strcspn(line, " \t"); *line != '\0';
+         line += strcspn(line, " \t")) {
+        line += strspn(line, " \t\"'");
+        config_task_name_of(line, class);
+        if (isalpha((unsigned char)*class) && strcasestr(value, class) == NULL)
+            return true;
+    }
+    return false;
 }
 
 /* Whether a line for the present setting stays beside the new one. A value such as ITEM=OFF replaces
@@ -173,6 +189,8 @@ static bool adds_another(const struct job *job, const char *line)
 {
     const char *value = job->setting.value, *old = line + strcspn(line, "=");
 
+    if (value != NULL && is_among(job->driver->classed, job->setting.name))
+        return has_other_class(line, value);
     if (value == NULL || !is_among(job->driver->additive, job->setting.name))
         return false;
     const size_t len = strcspn(value, "=");
@@ -360,6 +378,7 @@ static void check_setting(struct job *job, bool changed)
     if (is_refused(job, changed))
         return;
     if (*place != '\0' && (resets || !is_among(job->driver->additive, name)) &&
+        (resets || !is_among(job->driver->classed, name)) &&
         (included || job->grouped))
         printf("note\t%s is also set in %s, which %s counts.\n", name,
                included ? place : "another section",
@@ -624,23 +643,52 @@ static int check_places(struct job *job, const char *text, const char *other)
     return rc;
 }
 
+/* Adds the primary's file to `edited`, with this node's own uncopied lines in place of the primary's. */
+static void adapt(struct job *job, const char *own, const char *primarys)
+{
+    struct argv theirs = {0}, ours = {0};
+
+    config_file_split(primarys, &theirs);
+    config_file_split(own, &ours);
+    for (size_t i = 0; i < theirs.count + ours.count; i++) {
+        const bool is_ours = i >= theirs.count;
+        const char *whole =
+                       is_ours ? ours.words[i - theirs.count] : theirs.words[i],
+                   *line = whole + strspn(whole, " \t");
+
+        take(job, line);
+        if (!is_among(job->driver->uncopied, line)
+                ? !is_ours
+                : has_line(job, is_ours ? primarys : own, line) != is_ours)
+            buf_printf(&job->edited, "%s\n", whole);
+    }
+    argv_free(&theirs);
+    argv_free(&ours);
+}
+
 static int copy(struct job *job)
 {
-    const char *before = buf_text(&job->file.text);
+    const char *before = buf_text(&job->file.text), *text = *job->words;
+    const bool checks = strcmp(job->id, "back") != 0;
 
+    if (checks && job->driver->uncopied != NULL) {
+        adapt(job, before, text);
+        text = buf_text(&job->edited);
+    }
     printf("file\t%s\n", job->file.path);
-    if (config_file_print_difference(&job->file, *job->words) != 0)
+    if (config_file_print_difference(&job->file, text) != 0)
         return 1;
-    if (!job->rules && strcmp(job->id, "back") != 0 &&
-        (check_places(job, before, *job->words) != 0 ||
-         check_places(job, *job->words, before) != 0 ||
-         try_text(job, *job->words, (const char *const[]){NULL}) != 0))
+    if (checks && !job->rules &&
+        (check_places(job, before, text) != 0 ||
+         check_places(job, text, before) != 0))
         return 1;
-    if (*job->id == '\0' || strcmp(before, *job->words) == 0)
+    if (checks && try_text(job, text, (const char *const[]){NULL}) != 0)
+        return 1;
+    if (*job->id == '\0' || strcmp(before, text) == 0)
         return 0;
     printf("note\tThe old file is %s" OLD ".\n", job->file.real);
     return config_file_write(&job->file, OLD, before) != 0 ||
-           config_file_write(&job->file, "", *job->words) != 0;
+           config_file_write(&job->file, "", text) != 0;
 }
 
 static int run(struct job *job, const char *task)

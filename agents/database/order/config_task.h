@@ -68,6 +68,12 @@ struct config_driver {
     /* The same: the names whose lines all count, and those of them that load a plugin. */
     const char *additive, *loaders;
 
+    /* The same: the names whose value may cover only some classes, each a word before its numbers. */
+    const char *classed;
+
+    /* The same: the lines that the agent's running values may have left in the file. A copy keeps the node's own. */
+    const char *uncopied;
+
     /* The name in a line, as `look` wants it. */
     void (*name_of)(const char *line, char name[CONFIG_NAME_BYTES]);
 

@@ -178,9 +178,12 @@ static int try_file(void *context, const char *path, const char *const *words)
     char present[PATH_MAX];
     struct argv argv = {0};
 
-    ARGV_ADD(&argv, "hotwarm-postgresql",
-             words != NULL ? "try_edited" : "try_rules", paths->bin,
-             paths->data, paths->config, path);
+    /* A copy has no connection, and may replace a broken configuration together with the rules. */
+    ARGV_ADD(
+        &argv, "hotwarm-postgresql", words != NULL ? "try_edited" : "try_rules",
+        paths->bin, paths->data,
+        words != NULL || session->conn != NULL ? paths->config : "/dev/null",
+        path);
     argv_add_text(&argv, ocf_text(paths->ocf, PGSQL_START_OPT));
     const int rc =
         order_task_run(paths->dir.uid, NULL, (const char *const *)argv.words);

@@ -14,11 +14,19 @@
 
 #define NO_START "the server does not start with these settings: "
 
-static const char AGENTS[] =
-    "@(bind|unixsocket|pidfile|?(tls-)port|replicaof|daemonize|supervised|"
-    "shutdown-on-sigterm|@(master|primary)@(user|auth)|"
-    "replica-@(ignore-*|read-only|announce-*)|min-replicas-to-write|repl-@("
-    "backlog-ttl|diskless-sync-delay|diskless-load)|cluster-enabled)";
+#define OVERRIDDEN                                                             \
+    "bind|unixsocket|pidfile|replicaof|daemonize|supervised|"                  \
+    "shutdown-on-sigterm|@(master|primary)@(user|auth)|"                       \
+    "replica-@(ignore-*([a-z-])|read-only|announce-*([a-z]))|"                 \
+    "min-replicas-to-write|repl-@(backlog-ttl|diskless-@(sync-delay|load))"
+
+static const char AGENTS[] = "@(" OVERRIDDEN "|?(tls-)port|cluster-enabled)";
+
+/* CONFIG REWRITE writes these lines. */
+static const char UNCOPIED[] =
+    "@(" OVERRIDDEN "|user hotwarm-@(agent|standby-*([! ]))) *";
+
+static const char CLASSED[] = "client-output-buffer-limit";
 
 /* Older files have the first spelling, which the server still accepts. */
 static const char *const old_names[][2] = {
@@ -96,9 +104,6 @@ static const char *find_refusal(const char *name, const char *value)
     if (strcmp(name, "min-replicas-max-lag") == 0 && atoi(value) == 0)
         return "must be above 0, or a primary that is cut off would go on "
                "taking writes";
-    if (strcmp(name, "client-output-buffer-limit") == 0 &&
-        !config_task_matches("normal * @(replica|slave) * pubsub *", value))
-        return "needs the limits of normal, replica and pubsub, in this order";
     return "";
 }
 
@@ -426,6 +431,8 @@ static int run(const struct order_call *call)
     static const struct config_driver driver = {.equals = " ",
                                                 .quote = '"',
                                                 .cumulative = "save",
+                                                .classed = CLASSED,
+                                                .uncopied = UNCOPIED,
                                                 .name_of = name_of,
                                                 .locate = locate,
                                                 .connect = connect_server,
