@@ -277,6 +277,12 @@ struct driver {
     /* Before that: keeps the log that other members need, and measures it (node/retention.h). It sets no reason. */
     void (*retain)(void *context, struct retention *retention);
 
+    /* --- optional: a major upgrade --- */
+
+    /* Whether the data of that position are on this node beside those that the server runs. Then
+     * `monitor` restarts the server with them. */
+    bool (*has_aside)(void *context, const struct position *position);
+
     /* --- optional: a second site --- */
 
     /* With a second site, after each read of the record, and so before `monitor` in a monitor. */

@@ -22,8 +22,8 @@ struct lack {
     uint64_t since_ms; /* when a copy last made progress */
 };
 
-/* A copy that keeps failing repeats its reports, so only a new one is progress. On the way back, the
- * chosen data are foreign for a moment, and that report would advise to discard them. */
+/* A copy that keeps failing repeats its reports, so only a new one is progress. On the way back, earlier
+ * releases call the chosen data foreign for a moment, and that report would advise to discard them. */
 static void add_report(struct lack *lack, const char *node,
                        const struct health *health)
 {

@@ -553,6 +553,16 @@ static enum state_event report_data(struct record *record, const char *self,
     return STATE_ON_PROMOTE;
 }
 
+/* A report of the running data would make the adopted node foreign. The adoption may come at any time, even after
+ * the server has told its position, so this is asked about the very record that the report would replace. */
+static bool runs_other_data(const struct failover *failover,
+                            const struct record *record)
+{
+    return record->ending && strcmp(record->primary, failover->self) == 0 &&
+           failover->driver->has_aside != NULL &&
+           failover->driver->has_aside(failover->driver_context, &record->base);
+}
+
 enum failover_result failover_report(struct failover *failover, bool ending,
                                      bool copied)
 {
@@ -583,6 +593,10 @@ enum failover_result failover_report(struct failover *failover, bool ending,
     do {
         if (failover_read_record(failover, &old) != 0)
             return FAILOVER_UNKNOWN;
+        if (runs_other_data(failover, &old)) {
+            failover_explain(failover, "it is about to start the adopted data");
+            return FAILOVER_WAITS;
+        }
         record = old;
         if (record.term == 0 && failover->founds)
             site_found(&record, failover->now_ms);

@@ -42,12 +42,27 @@ enum { GROUP_MS = 20000, TURN_MS = 60000, START_MS = 30000, WHY_BYTES = 2048 };
 
 /* --- the rule --- */
 
+static bool belongs_to(const struct position *position,
+                       const struct pgsql_version *version)
+{
+    return version->number[0] != '\0' && position->count > 0 &&
+           strncmp(position->parts[0].author, version->origin,
+                   strlen(version->origin)) == 0;
+}
+
 static bool names(const struct record *record,
                   const struct pgsql_version *version)
 {
-    return version->number[0] != '\0' && record->base.count > 0 &&
-           strncmp(record->base.parts[0].author, version->origin,
-                   strlen(version->origin)) == 0;
+    return belongs_to(&record->base, version);
+}
+
+bool pgsql_upgrade_has_aside(void *context, const struct position *position)
+{
+    const struct pgsql_session *session = context;
+    struct pgsql_versions versions;
+
+    return pgsql_versions_read(session->ocf, &versions) &&
+           belongs_to(position, &versions.other);
 }
 
 static bool is_newer(const struct pgsql_versions *versions)

@@ -41,6 +41,9 @@ bool pgsql_upgrade_before_start(struct pgsql_session *session);
  * Otherwise as `monitor` of driver.h. */
 int pgsql_upgrade_before_monitor(struct pgsql_session *session);
 
+/* `has_aside` of driver.h. */
+bool pgsql_upgrade_has_aside(void *context, const struct position *position);
+
 /* `rebuild` of driver.h, with that rule. */
 int pgsql_upgrade_rebuild(void *context, const char *node,
                           char ticket[RECORD_TICKET_BYTES]);
