@@ -61,7 +61,7 @@ int upgrade_back(struct upgrade *upgrade)
         if (!tree_is(answer, "other_used", "whole"))
             return UPGRADE_REFUSE(
                 "%s lacks the data, programs or configuration of an "
-                "older version; a new node has to be removed first",
+                "older version; put them back, or remove a new node first",
                 node);
         if (tree_has(answer, "restored"))
             return UPGRADE_REFUSE(
