@@ -438,7 +438,6 @@ static int make_conninfo(const struct pgsql_session *session, const char *node,
                          char text[PGSQL_SESSION_CONNINFO_BYTES])
 {
     char name[PGSQL_SESSION_NAME_MAX + 32] = "";
-    char passfile[PGSQL_ACCOUNT_PATH_BYTES];
     bool streams = strcmp(as, session->database->self) == 0;
     bool relays = streams && pgsql_site_is_node(node);
     /*
@@ -458,16 +457,16 @@ static int make_conninfo(const struct pgsql_session *session, const char *node,
     if (!streams || !has_name(&session->paths, as))
         snprintf(name, sizeof name, " application_name='%.*s'",
                  PGSQL_SESSION_NAME_MAX, as);
-    pgsql_account_passfile(&session->paths, passfile);
     len = snprintf(
         text, PGSQL_SESSION_CONNINFO_BYTES,
         "host='%s' port=%u"
-        " user='%s'%s passfile='%s' "
+        " user='%s'%s passfile='%s/hotwarm.pgpass' "
         "dbname=postgres connect_timeout=5 options=%s ",
         relays ? LINK_TO_ADMITTED : address,
         database_port(session->database, node,
                       (unsigned)ocf_number(session->ocf, PGSQL_PGPORT)),
-        ocf_text(session->ocf, PGSQL_REPUSER), name, passfile, options);
+        ocf_text(session->ocf, PGSQL_REPUSER), name, session->paths.data,
+        options);
     len += pgsql_session_append_options(session, node, address, text);
     /*
      * The link's `options` replace the earlier ones, so QUERY_OPTIONS has to be

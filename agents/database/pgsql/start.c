@@ -207,6 +207,7 @@ int pgsql_start_standby(const struct pgsql_paths *paths)
     int code = pgsql_rewind_finish(paths);
 
     pgsql_paths_remove(paths, PGSQL_FILE("refused"));
+    pgsql_paths_hide_secrets(paths);
     if (code == OCF_SUCCESS)
         code = PGSQL_SCRIPT(paths, "create", paths->bin, paths->data);
     if (code == OCF_SUCCESS)

@@ -49,6 +49,7 @@ static int tend_before(struct pgsql_session *session)
     if (reloads && !pgsql_session_reload(session))
         return pgsql_session_change_failed(session, "cannot reload");
     pgsql_copy_shrink_kept(paths);
+    pgsql_paths_hide_secrets(paths);
     pgsql_account_apply_key(paths, primary ? conn : NULL);
     if (ocf_meta("interval", 0) > 0 && !session->database->urgent)
         pgsql_pgbouncer_tend(session);

@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <syslog.h>
 
 #include "agents/common/paths.h"
@@ -103,48 +102,13 @@ static bool read_secret(const struct pgsql_paths *paths,
         paths_corosync_key());
 }
 
-void pgsql_account_passfile(const struct pgsql_paths *paths,
-                            char path[PGSQL_ACCOUNT_PATH_BYTES])
+static bool write_private(const struct pgsql_paths *paths, const char *name,
+                          const char *text)
 {
-    const struct smallfile_dir sockets = {.path =
-                                              pgsql_paths_sockets(paths->ocf),
-                                          .uid = paths->dir.uid,
-                                          .gid = paths->dir.gid};
-    const char *instance = ocf_instance(paths->ocf);
-    char name[PGSQL_PATHS_BYTES], text[TEXT_BYTES], copy[TEXT_BYTES];
-    struct stat is;
-    int rc = 0;
+    struct smallfile_dir dir = paths->dir;
 
-    snprintf(path, PGSQL_ACCOUNT_PATH_BYTES, "%s/%s", paths->data,
-             password_file);
-    if (lstat(path, &is) != 0 || (is.st_mode & 077) == 0)
-        return;
-    snprintf(name, sizeof name, "%.*s.pgpass", (int)strcspn(instance, ":"),
-             instance);
-    snprintf(path, PGSQL_ACCOUNT_PATH_BYTES, "%s/%s", sockets.path, name);
-    smallfile_read(&sockets, name, copy, sizeof copy);
-    if (smallfile_read(&paths->dir, password_file, text, sizeof text) &&
-        strcmp(text, copy) != 0) {
-        pgsql_paths_make_sockets(paths->ocf);
-        rc = smallfile_write(&sockets, name, text);
-    }
-    if (rc != 0)
-        ocf_log(paths->ocf, LOG_WARNING, "cannot write %s: %s", path,
-                strerror(rc));
-    explicit_bzero(text, sizeof text);
-    explicit_bzero(copy, sizeof copy);
-}
-
-/* A running standby may read the copy. */
-static bool write_password_file(const struct pgsql_paths *paths,
-                                const char *text)
-{
-    char path[PGSQL_ACCOUNT_PATH_BYTES];
-
-    if (smallfile_write(&paths->dir, password_file, text) != 0)
-        return false;
-    pgsql_account_passfile(paths, path);
-    return true;
+    dir.group_reads = false;
+    return smallfile_write(&dir, name, text) == 0;
 }
 
 int pgsql_account_write_password(const struct pgsql_paths *paths)
@@ -162,8 +126,8 @@ int pgsql_account_write_password(const struct pgsql_paths *paths)
     good = (pgsql_paths_has(paths, inherited_file) ||
             smallfile_write(&paths->dir, inherited_file, name) == 0) &&
            (old[0] == '\0' || strcmp(old, text) == 0 ||
-            smallfile_write(&paths->dir, PGSQL_FILE("pgpass"), old) == 0) &&
-           write_password_file(paths, text);
+            write_private(paths, PGSQL_FILE("pgpass"), old)) &&
+           write_private(paths, password_file, text);
     if (!good)
         pgsql_paths_write_failed(paths, password_file);
     explicit_bzero(secret, sizeof secret);
@@ -230,7 +194,7 @@ bool pgsql_account_use_old_password(const struct pgsql_paths *paths)
     bool good =
         smallfile_read(&paths->dir, PGSQL_FILE("pgpass"), old, sizeof old) &&
         smallfile_remove(&paths->dir, PGSQL_FILE("key")) == 0 &&
-        write_password_file(paths, old);
+        write_private(paths, password_file, old);
 
     explicit_bzero(old, sizeof old);
     return good;

@@ -18,15 +18,7 @@
 #include "agents/database/pgsql/server/conn.h"
 #include "agents/database/pgsql/server/paths.h"
 
-enum {
-    PGSQL_ACCOUNT_SQL_BYTES = 4096,
-    PGSQL_ACCOUNT_PATH_BYTES = 2 * PGSQL_PATHS_BYTES
-};
-
-/* The password file for libpq, which ignores one that the group can read. In that case it is a private
- * copy, RESOURCE.pgpass in the directory for sockets, which this call renews. */
-void pgsql_account_passfile(const struct pgsql_paths *paths,
-                            char path[PGSQL_ACCOUNT_PATH_BYTES]);
+enum { PGSQL_ACCOUNT_SQL_BYTES = 4096 };
 
 /* Writes this node's password file. Returns an enum ocf_exit, with a reason. */
 int pgsql_account_write_password(const struct pgsql_paths *paths);

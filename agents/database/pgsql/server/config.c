@@ -67,9 +67,8 @@ static bool save(const struct pgsql_paths *paths, const char *name,
 
     snprintf(directory, sizeof directory, "%s/" PGSQL_PATHS_ACCEPTED,
              paths->data);
-    if (as_user_begin(&user, paths->dir.uid, AS_USER_GROUP) == 0 &&
-        mkdir(directory, 0700) == 0 && paths->dir.group_reads)
-        chmod(directory, 0750);
+    if (as_user_begin(&user, paths->dir.uid, AS_USER_GROUP) == 0)
+        mkdir(directory, 0700);
     as_user_end(&user);
     return last_good_store(&paths->dir, name, buf_text(text)) == 0;
 }

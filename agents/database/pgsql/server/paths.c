@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "agents/common/as_user.h"
 #include "agents/database/pgsql/server/param.h"
 #include "agents/database/pgsql/server/versions.h"
 #include "agents/database/server/startup.h"
@@ -272,6 +273,26 @@ void pgsql_paths_make_sockets(const struct ocf *ocf)
 {
     startup_make_directory(ocf, pgsql_paths_sockets(ocf),
                            ocf_text(ocf, PGSQL_PGDBA), 02775);
+}
+
+void pgsql_paths_hide_secrets(const struct pgsql_paths *paths)
+{
+    static const char *const names[] = {
+        "hotwarm.pgpass",     "hotwarm.agent",
+        "hotwarm.hba",        PGSQL_FILE("pgpass"),
+        PGSQL_PATHS_ACCEPTED, PGSQL_PATHS_ACCEPTED "/ssl_key_file"};
+    char path[2 * PGSQL_PATHS_BYTES];
+    struct as_user user;
+    struct stat is;
+
+    if (as_user_begin(&user, paths->dir.uid, paths->dir.gid) == 0) {
+        for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+            snprintf(path, sizeof path, "%s/%s", paths->data, names[i]);
+            if (stat(path, &is) == 0 && (is.st_mode & 077) != 0)
+                chmod(path, is.st_mode & 0700);
+        }
+    }
+    as_user_end(&user);
 }
 
 bool pgsql_paths_has(const struct pgsql_paths *paths, const char *name)

@@ -10,7 +10,7 @@
  *   The run-time directory has the notes `inspected` and `committed` (run_dir.h). The data directory's files are used through
  *   `dir`, which acts as the server's user, who could have put symlinks there. A writer is a module,
  *   or a `command` of hotwarm-postgresql. NAME.new is NAME while it is being written. As with the server's
- *   own files, the group may read them if the data directory has mode 0750.
+ *   own files, the group may read them if the data directory has mode 0750, unless they have secrets.
  *
  *   name               writer        content; how long it exists
  *   hotwarm.origin     `adopt`       identifies the database (position.h); as long as the data
@@ -130,6 +130,10 @@ bool pgsql_paths_debian_name(const struct pgsql_paths *paths,
 /* The directory for sockets, which a boot may remove; and creating it if it is missing. */
 const char *pgsql_paths_sockets(const struct ocf *ocf);
 void pgsql_paths_make_sockets(const struct ocf *ocf);
+
+/* Closes the files with secrets to the group again, after a `chmod -R` or a copy has opened them. libpq
+ * ignores a password file, and the server refuses a key, that the group can read. */
+void pgsql_paths_hide_secrets(const struct pgsql_paths *paths);
 
 /* The major version of the data; 0 if there are none. */
 unsigned pgsql_paths_version(const struct pgsql_paths *paths);
