@@ -355,6 +355,20 @@ static bool take_options(const struct call *call, struct setup_wish *wish)
 
 /* ---- text ---- */
 
+/* The agent warns only of this node's server, and its warning is printed at the end. */
+static void print_restart(const json_t *result, const char *lead)
+{
+    const char *sources = tree_is(result, "agent", "mysql") ? "SET GLOBAL"
+                          : tree_is(result, "agent", "redis")
+                              ? "CONFIG SET and ACL SETUSER"
+                              : NULL;
+
+    if (sources != NULL)
+        printf("%sA server that already runs on a node will restart, and lose "
+               "unsaved changes from %s.\n",
+               lead, sources);
+}
+
 /* A script for a shell: whatever is no line is a comment. */
 static void print_script(const json_t *result)
 {
@@ -440,6 +454,11 @@ static int conclude(const struct call *call, struct setup_cib *cib,
     else
         setup_lines_pcs(steps, lines);
     tree_text(result, "verdict", "possible");
+    TREE_EACH (step, steps, NULL)
+        is_new |= tree_is(step, "kind", "resource") &&
+                  tree_is(step, "id", tree_get_text(result, "name"));
+    if (is_new && report_is_text())
+        print_restart(result, call->given[OPTION_APPLY] == NULL ? "# " : "");
     if (call->given[OPTION_APPLY] == NULL)
         return COMMAND_GOOD;
     json_object_del(result, "verdict");
@@ -451,9 +470,6 @@ static int conclude(const struct call *call, struct setup_cib *cib,
     }
     TREE_EACH (line, lines, NULL)
         printf("    %s\n", json_string_value(line));
-    TREE_EACH (step, steps, NULL)
-        is_new |= tree_is(step, "kind", "resource") &&
-                  tree_is(step, "id", tree_get_text(result, "name"));
     fflush(stdout);
     const int code = setup_progress_watch(
         result, call, command_number(call, OPTION_TIMEOUT) * 1000, is_new);
