@@ -404,6 +404,8 @@ struct database_kind {
     /* Before such a server is shut down. If its data are new to the cluster, it is somebody's working database: this
      * makes sure that the shutdown keeps them, and that a start would accept them. */
     enum database_takeover (*take_over)(void *context);
+    /* In its place once the database has had a primary: only makes the shutdown keep such data. May be NULL. */
+    void (*save_unmanaged)(void *context);
 
     /* Fills in the distribution's systemd unit for the same server, if it may have one
      * (server/unit.h). May be NULL. */

@@ -191,7 +191,7 @@ const char *adopt_forecast_find_running(const struct record_change *change)
             !cluster_node_is_up(change->cluster, node))
             continue;
         read_inventory(change, node, &inventory);
-        if (inventory.running && !has_role(&inventory, "standby"))
+        if (inventory_may_take_writes(&inventory))
             return node;
     }
     return NULL;

@@ -105,7 +105,7 @@ static bool was_replaced(const struct record *record, const char *self)
            own != NULL && !own->member && !own->foreign && own->delay_s == 0;
 }
 
-static int start_server(struct action *action)
+static int start_server(struct action *action, bool is_stopped)
 {
     struct record record = {.term = 0};
     struct health health[RECORD_NODES];
@@ -118,6 +118,9 @@ static int start_server(struct action *action)
         action->failover.site == NULL)
         return OCF_FAIL(action->ocf, OCF_ERR_ARGS,
                         "site_standby " LINK_NEEDS_NODES);
+    /* If this start fails, what the probe has found is out of date. */
+    if (known && record.term == 0 && is_stopped)
+        probe_report(action->ocf);
     for (size_t i = 0; known && i < record.count; i++) {
         if (strcmp(record.nodes[i].name, action->self) == 0)
             continue;
@@ -161,7 +164,7 @@ int lifecycle_start(struct ocf *ocf)
         code = halt_find_unmanaged(ocf) ? OCF_ERR_GENERIC : OCF_SUCCESS;
     else if (program.state == PROGRAM_STOPPED)
         code = halt_unmanaged(ocf, OCF_ERR_ARGS);
-    /* hotwarm adopt must know that a server still runs here. */
+    /* The other nodes must know that a server still runs here. */
     if (code == OCF_ERR_ARGS)
         probe_report(ocf);
     if (code != OCF_SUCCESS)
@@ -171,7 +174,7 @@ int lifecycle_start(struct ocf *ocf)
     if (program.state == PROGRAM_STOPPED)
         fast_drop_saved_filter(ocf);
     contact_begin(&action, ocf);
-    code = start_server(&action);
+    code = start_server(&action, program.state == PROGRAM_STOPPED);
     if (code != OCF_SUCCESS && code != OCF_ERR_ARGS && reinit_is_due(&action))
         code = reinit_start_empty(&action);
     if (code != OCF_SUCCESS && action.kind->is_restoring != NULL &&

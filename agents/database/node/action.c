@@ -14,8 +14,10 @@
 #include "agents/database/copy/copy_cause.h"
 #include "agents/database/flow/placement.h"
 #include "agents/database/node/ports.h"
+#include "agents/database/report/inventory.h"
 #include "agents/database/report/pulse.h"
 #include "agents/database/routing/http_check.h"
+#include "agents/database/rules/node_list.h"
 #include "agents/database/rules/precondition.h"
 #include "agents/database/runtime/incident.h"
 #include "agents/database/runtime/run_dir.h"
@@ -152,12 +154,33 @@ void action_forget_online(struct action *action)
     action->online[0] = '\0';
 }
 
+/* If the group does not answer, the promotion cannot be recorded either. */
+static bool runs_own_server(struct action *action, const char *node)
+{
+    struct inventory inventory;
+
+    inventory_parse(record_store_text(GROUP_QUERY(
+                        &action->store, "GET",
+                        GROUP_KEY(&action->store, INVENTORY_KEY, node))),
+                    &inventory);
+    return inventory_may_take_writes(&inventory) && is_online(action, node);
+}
+
 static void count_nodes(void *context, const struct record *record,
                         struct decision_policy *policy)
 {
-    const struct action *action = context;
+    struct action *action = context;
+    const struct nodes *nodes = &action->database.nodes;
 
     placement_count(&action->database, record, policy);
+    policy->not_taken_over = NULL;
+    for (size_t i = 0; i < nodes->count; i++) {
+        const char *name = nodes->list[i].name;
+
+        if (node_list_has(policy->unreported, name) &&
+            runs_own_server(action, name))
+            policy->not_taken_over = name;
+    }
 }
 
 static void note_closing(void *context)

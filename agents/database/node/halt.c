@@ -124,15 +124,15 @@ static bool has_had_primary(struct action *action)
  */
 static enum database_takeover judge_takeover(struct ocf *ocf)
 {
+    enum database_takeover takeover = DATABASE_TAKEOVER_PAST;
     struct action action;
 
     action_begin(&action, ocf);
     action.database.deadline_ms = budget_action_ms(ocf, BUDGET_QUICK);
-    enum database_takeover takeover =
-        action.kind->take_over(action.failover.driver_context);
-
-    if (takeover != DATABASE_TAKEOVER_PAST && has_had_primary(&action))
-        takeover = DATABASE_TAKEOVER_PAST;
+    if (!has_had_primary(&action))
+        takeover = action.kind->take_over(action.failover.driver_context);
+    else if (action.kind->save_unmanaged != NULL)
+        action.kind->save_unmanaged(action.failover.driver_context);
     action_end(&action);
     return takeover;
 }

@@ -133,6 +133,7 @@ static const struct database_kind kind = {
     .name_unit = name_unit,
     .stop_signal = SIGTERM,
     .take_over = redis_inventory_take_over,
+    .save_unmanaged = redis_inventory_save,
     .check = redis_inventory_check,
     .acks = acks,
     .client_ports = client_ports,

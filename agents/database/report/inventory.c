@@ -46,6 +46,11 @@ void inventory_warn(struct inventory *inventory, const char *format, ...)
     va_end(list);
 }
 
+bool inventory_may_take_writes(const struct inventory *inventory)
+{
+    return inventory->running && strcmp(inventory->role, "standby") != 0;
+}
+
 void inventory_parse(const char *text, struct inventory *inventory)
 {
     *inventory = (struct inventory){.at_ms = 0};

@@ -1,7 +1,7 @@
 /* inventory: what a probe has found on a node, before the cluster has taken over its server.
  *
  * WHAT
- *   Only for `hotwarm adopt`: no decision of an agent depends on it. The replica group
+ *   For `hotwarm adopt` and the first promotion. Until then, each start renews it. The replica group
  *   keeps it under hotwarm:inventory:RESOURCE:NODE, as lines of a name and a value:
  *
  *      at 1798246800000
@@ -44,6 +44,8 @@ void inventory_set(char value[INVENTORY_VALUE_BYTES], const char *text);
 void inventory_add_override(struct inventory *inventory, const char *setting);
 void inventory_warn(struct inventory *inventory, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+
+bool inventory_may_take_writes(const struct inventory *inventory);
 
 void inventory_parse(const char *text, struct inventory *inventory);
 void inventory_print(const struct inventory *inventory,

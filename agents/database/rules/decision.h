@@ -79,6 +79,8 @@ struct decision_policy {
      * record. "": not known.
      */
     char unreported[DECISION_WHY_BYTES / 2];
+    /* One of them whose own server may still take writes, or NULL. */
+    const char *not_taken_over;
     /*
      * For each of the record's nodes. silent: it cannot send its writes to
      * another node. forgot: its log no longer has them, so it can send only a

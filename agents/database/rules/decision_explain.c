@@ -123,6 +123,13 @@ void decision_explain_unheard(const char *left, bool has_data,
     or_adopt(decision, policy, left, has_data);
 }
 
+void decision_explain_not_taken_over(const char *node,
+                                     struct decision *decision)
+{
+    because(decision, "%s runs a server that the cluster has not taken over",
+            node);
+}
+
 void decision_explain_silent(const char *silent, const char *left,
                              const struct decision_policy *policy,
                              struct decision *decision)

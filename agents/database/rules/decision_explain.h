@@ -51,6 +51,10 @@ void decision_explain_unheard(const char *left, bool has_data,
                               const struct decision_policy *policy,
                               struct decision *decision);
 
+/* Before the first promotion: it would make a second primary. */
+void decision_explain_not_taken_over(const char *node,
+                                     struct decision *decision);
+
 /* Before the first promotion: the most advanced node cannot be a source. */
 void decision_explain_silent(const char *silent, const char *left,
                              const struct decision_policy *policy,

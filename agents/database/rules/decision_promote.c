@@ -240,6 +240,10 @@ static void promote_first(const struct record *record,
 {
     const struct record_node *best = NULL;
 
+    if (policy->not_taken_over != NULL) {
+        decision_explain_not_taken_over(policy->not_taken_over, decision);
+        return;
+    }
     for (size_t i = 0; i < record->count; i++) {
         const struct record_node *node = &record->nodes[i];
 

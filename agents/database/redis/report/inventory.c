@@ -79,16 +79,18 @@ void redis_inventory_take(const struct database *database,
 
     if (redis_paths_is_too_old(database->ocf, why))
         inventory_warn(inventory, "%s.", why);
-    if (!inventory->running)
-        return;
     redis = redis_session_enter(database);
-    if (redis_session_read_config(redis, why))
+    const bool has_login = redis_session_read_config(redis, why);
+
+    if (redis_paths_find_server(database->ocf, &redis->config) != 0)
+        inventory->running = true;
+    if (inventory->running && has_login)
         conn = connect_to(redis, why);
     if (conn != NULL && redis_account_log_in(conn, &redis->logins, false) &&
         redis_conn_info(conn, &redis->info)) {
         describe(redis, inventory);
         read_overrides(conn, inventory);
-    } else {
+    } else if (inventory->running) {
         inventory_warn(inventory, "The server cannot be queried: %s.",
                        conn != NULL ? conn->error : why);
     }
@@ -145,18 +147,27 @@ static bool matches_files(const struct redis_session *redis)
                         : "CONFIG REWRITE");
 }
 
-static bool keeps_data(struct redis_session *redis)
+static bool log_in(struct redis_session *redis)
 {
     char why[REDIS_WHY_BYTES];
 
     redis->conn = connect_to(redis, why);
-    if (redis->conn != NULL &&
-        redis_conn_auth(redis->conn, &redis->logins.admin)) {
+    return redis->conn != NULL &&
+           redis_conn_auth(redis->conn, &redis->logins.admin);
+}
+
+static bool order_dump(struct redis_conn *conn)
+{
+    return REDIS_COMMAND(conn, "CONFIG", "SET", "shutdown-on-sigterm",
+                         "save") != NULL;
+}
+
+static bool keeps_data(struct redis_session *redis)
+{
+    if (log_in(redis)) {
         if (!matches_files(redis))
             return false;
-        if (loads_aof(&redis->config) ||
-            REDIS_COMMAND(redis->conn, "CONFIG", "SET", "shutdown-on-sigterm",
-                          "save"))
+        if (loads_aof(&redis->config) || order_dump(redis->conn))
             return true;
     }
     return is_persistent(redis) ||
@@ -196,6 +207,17 @@ enum database_takeover redis_inventory_take_over(void *context)
                : DATABASE_TAKEOVER_REFUSED;
 }
 
+void redis_inventory_save(void *context)
+{
+    struct redis_session *redis = context;
+    char why[REDIS_WHY_BYTES];
+
+    if (redis_session_read_accepted(redis, why) && is_new(&redis->config) &&
+        log_in(redis) &&
+        !redis_conn_config_is(redis->conn, "appendonly", "yes"))
+        order_dump(redis->conn);
+}
+
 int redis_inventory_check(const struct ocf *ocf)
 {
     char why[REDIS_CONFIG_WHY_BYTES];
@@ -206,8 +228,9 @@ int redis_inventory_check(const struct ocf *ocf)
         redis_config_read(redis_paths_config(ocf), redis_paths_uid(ocf),
                           &config, why) == 0 &&
         is_new(&config) && redis_paths_find_unmanaged(ocf, &config) != 0)
-        ocf_reason(ocf, "the running server will restart: first save the "
-                        "values of any CONFIG SET with CONFIG REWRITE");
+        ocf_reason(ocf, "the running server will restart: first save any "
+                        "changes with CONFIG REWRITE (with an aclfile, also "
+                        "ACL SAVE)");
     explicit_bzero(&config, sizeof config);
     return code;
 }

@@ -8,8 +8,9 @@
 void redis_inventory_take(const struct database *database,
                           struct inventory *inventory);
 
-/* Implement database_kind.take_over and database_kind.check. */
+/* Implement database_kind.take_over, save_unmanaged and check. */
 enum database_takeover redis_inventory_take_over(void *context);
+void redis_inventory_save(void *context);
 int redis_inventory_check(const struct ocf *ocf);
 
 #endif

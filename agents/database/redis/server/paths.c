@@ -261,12 +261,8 @@ int redis_paths_check(const struct ocf *ocf)
     return code;
 }
 
-/*
- * The server's user can choose `dir`. So only a directory of that user is
- * searched, or it could make root stop another user's server.
- */
-pid_t redis_paths_find_unmanaged(const struct ocf *ocf,
-                                 const struct redis_config *config)
+pid_t redis_paths_find_server(const struct ocf *ocf,
+                              const struct redis_config *config)
 {
     const char *base = strrchr(redis_paths_binary(ocf), '/');
     char own[16]; /* the kernel's limit for process names */
@@ -276,7 +272,16 @@ pid_t redis_paths_find_unmanaged(const struct ocf *ocf,
     const char *dir = config->values[REDIS_SET_DIR];
 
     snprintf(own, sizeof own, "%s", base != NULL ? base + 1 : "");
-    return dir[0] == '/' && is_users_directory(config)
-               ? unmanaged_find(dir, names)
-               : 0;
+    return dir[0] == '/' ? unmanaged_find(dir, names) : 0;
+}
+
+/*
+ * The server's user can choose `dir`. So only a directory of that user is
+ * searched, or it could make root stop another user's server.
+ */
+pid_t redis_paths_find_unmanaged(const struct ocf *ocf,
+                                 const struct redis_config *config)
+{
+    return is_users_directory(config) ? redis_paths_find_server(ocf, config)
+                                      : 0;
 }

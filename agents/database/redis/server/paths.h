@@ -100,4 +100,8 @@ int redis_paths_check(const struct ocf *ocf);
 pid_t redis_paths_find_unmanaged(const struct ocf *ocf,
                                  const struct redis_config *config);
 
+/* The same, also in another user's directory. Such a server is reported, but never signalled. */
+pid_t redis_paths_find_server(const struct ocf *ocf,
+                              const struct redis_config *config);
+
 #endif
