@@ -164,7 +164,7 @@ int halt_unmanaged(struct ocf *ocf, int refused)
                                      budget_action_ms(ocf, BUDGET_WAIT)))
             continue;
         /* It may have the only copy of the data, and still be saving them. */
-        if (in_time && takeover == DATABASE_TAKEOVER_READY)
+        if (takeover == DATABASE_TAKEOVER_READY)
             return OCF_FAIL(ocf, refused,
                             "the running server (pid %d) has not finished its "
                             "shutdown: wait for that, or see its log",
