@@ -363,8 +363,8 @@ static bool take_sample(struct pgsql_conn *conn, struct sample *now)
             "pg_last_wal_replay_lsn() - '0/0' AS replayed, "
             "greatest(0, pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn()) "
             "AS unapplied, "
-            "(pg_last_wal_receive_lsn() - '0/0') %% "
-            "current_setting('wal_block_size')::int AS in_page, "
+            "pg_last_wal_receive_lsn() - '0/0' AS received, "
+            "current_setting('wal_block_size') AS page, "
             "greatest(0, latest_end_lsn - pg_last_wal_replay_lsn()) AS behind, "
             "(SELECT wait_event FROM pg_stat_get_activity(NULL) WHERE "
             "backend_type = 'startup') AS waits "
@@ -381,9 +381,13 @@ static bool take_sample(struct pgsql_conn *conn, struct sample *now)
         .segment = pgsql_conn_number(conn, "segment")};
     snprintf(now->conninfo, sizeof now->conninfo, "%s",
              pgsql_conn_text(conn, "conninfo"));
-    /* Without a commit, a primary flushes only whole pages. The rest of the last record may follow 15 s later. */
+    const uint64_t received = pgsql_conn_number(conn, "received"),
+                   page = pgsql_conn_number(conn, "page");
+
+    /* Without a commit, a primary flushes only whole pages. The rest of the last record may follow 15 s later.
+     * A segment's end is no such sign: the WAL stays there after a switch, and after an abandoned record. */
     if (strcmp(pgsql_conn_text(conn, "waits"), "RecoveryWalStream") == 0 &&
-        pgsql_conn_number(conn, "in_page") == 0)
+        (received & (page - 1)) == 0 && (received & (now->segment - 1)) != 0)
         now->unapplied = 0;
     if (strcmp(pgsql_conn_text(conn, "delay"), "0") != 0) {
         const char *event = pgsql_conn_text(conn, "waits");
