@@ -189,6 +189,50 @@ static void a_successor_does_not_decline_for_a_report_that_it_has_not_tried(
     assert_string_equal(record_successor(&record), "b");
 }
 
+static int runs_newer_version(void *context, struct driver_status *status)
+{
+    (void)context;
+    return !position_parse("7:50", &status->position);
+}
+
+static bool has_older_version(void *context, const struct position *position)
+{
+    (void)context;
+    return strcmp(position->parts[0].author, "1") == 0;
+}
+
+/* Whether that node's report changes the record. */
+static bool reports_after_adoption(const char *self)
+{
+    const struct record_store store = {.read = read_record,
+                                       .write = write_record};
+    const struct driver driver = {.monitor = runs_newer_version,
+                                  .demote = succeeds,
+                                  .has_aside = has_older_version};
+    struct failover failover = {.self = self,
+                                .store = &store,
+                                .is_online = is_online,
+                                .driver = &driver};
+
+    assert_int_equal(
+        record_parse(TERM_2 "ending 1\nnode a 2 closed 1:10\nnode b 1 - 1:5\n",
+                     &record),
+        0);
+    const enum failover_result result =
+        failover_isolate_and_report(&failover, false);
+    const bool changed = record_get(&record, self)->position.parts[0].last > 10;
+
+    assert_int_equal(result, changed ? FAILOVER_DONE : FAILOVER_WAITS);
+    return changed;
+}
+
+static void the_adopted_node_does_not_report_its_other_version(void **state)
+{
+    (void)state;
+    assert_false(reports_after_adoption("a"));
+    assert_true(reports_after_adoption("b"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -197,6 +241,7 @@ int main(void)
         cmocka_unit_test(no_change_of_members_is_left_to_a_nosync_standby),
         cmocka_unit_test(
             a_successor_does_not_decline_for_a_report_that_it_has_not_tried),
+        cmocka_unit_test(the_adopted_node_does_not_report_its_other_version),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
