@@ -291,7 +291,10 @@ static void of_rest(const struct group *group)
                    group->name);
     else if (!candidate)
         of_nodes(group, group->resource);
-    if (!tree_has(group->tree, "rule"))
+    /* An upgrade in progress waits for the restart that precedes the promotion. */
+    if (!tree_has(group->tree, "rule") &&
+        (!tree_is(group->tree, "order", "upgrade") ||
+         tree_has(group->tree, "order_command")))
         advice_set(group, ADVICE_NOT_PROMOTED, group->name);
 }
 
@@ -303,7 +306,9 @@ void advice_add(const struct group *group)
 
     if (tree_get_flag(group->tree, "serving"))
         return;
-    for (size_t i = 0; !tree_has(group->tree, "rule"); i++)
+    for (size_t i = 0;
+         i < sizeof checks / sizeof checks[0] && !tree_has(group->tree, "rule");
+         i++)
         checks[i](group);
     TREE_EACH (member, group->tree, "members") {
         if (tree_is(member, "role", "promoted") && !tree_has(member, "command"))

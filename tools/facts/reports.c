@@ -578,8 +578,9 @@ void reports_add_differences(const struct group *group, json_t *to)
             tree_string(value, "text", rest);
         }
     }
+    /* During an upgrade, the reports come from two versions. */
     json_object_foreach (all, name, setting) {
-        if (differs(setting))
+        if (differs(setting) && !tree_is(group->tree, "order", "upgrade"))
             json_array_append(list, setting);
     }
     json_decref(all);
