@@ -103,7 +103,9 @@ int upgrade_back(struct upgrade *upgrade)
                 "These replication slots are lost, so their consumers must "
                 "resynchronize: %s.",
                 buf_text(&names));
-        if (upgrade_commence(upgrade, true, &code))
+        /* The question may have waited for hours. */
+        if (upgrade_commence(upgrade, true, &code) &&
+            (code = upgrade_verify_step(upgrade, "return")) == COMMAND_GOOD)
             code = return_to(upgrade, source, present);
     }
     buf_free(&names);

@@ -45,7 +45,9 @@ int upgrade_finish(struct upgrade *upgrade)
     upgrade_say_warnings(upgrade);
     if (upgrade->other == 0)
         upgrade_say(upgrade, "There is nothing to delete.");
+    /* The question may have waited for hours, and its notes invite moving files. */
     if (!upgrade_commence(upgrade, upgrade->other > 0, &code) ||
+        (code = upgrade_verify_step(upgrade, "discard")) != COMMAND_GOOD ||
         (code = UPGRADE_ON_ALL(upgrade, "upgrade-discard")) != COMMAND_GOOD)
         return code;
     upgrade_say_warnings(upgrade);
