@@ -121,6 +121,8 @@ static int run_score(struct cluster *cluster, int score,
              cluster->settings.resource);
     if (score > 0)
         snprintf(update, sizeof(update), "--update=%d", score);
+    else if (score == CLUSTER_SCORE_ZERO)
+        snprintf(update, sizeof(update), "--update=0");
     else if (score == CLUSTER_SCORE_NEVER)
         snprintf(update, sizeof(update), "--update=-INFINITY");
     return run(cluster, argv, COMMAND_KEEP_ERRORS, done);
@@ -221,7 +223,8 @@ static void on_score_followed(void *context,
     /* A failed command may have got through all the same. */
     int known = succeeded(result) ? cluster->score_sent : UNKNOWN;
     if (known != UNKNOWN && known != cluster->score_known)
-        log_info("the promotion score is now %d", known);
+        log_info("the promotion score is now %d",
+                 known == CLUSTER_SCORE_ZERO ? 0 : known);
     cluster->score_known = known;
     cluster->calm = 0;
     cluster->score_missed = cluster->score_missed && cluster->score_due;
@@ -235,6 +238,8 @@ static void on_score_asked(void *context, const struct command_result *result)
     /* What is not there cannot be asked for. */
     int found = succeeded(result) ? atoi(result->text) : 0;
 
+    if (succeeded(result) && result->text[0] == '0')
+        found = CLUSTER_SCORE_ZERO;
     if (succeeded(result) && strncmp(result->text, "-INFINITY", 9) == 0)
         found = CLUSTER_SCORE_NEVER;
     cluster->running = NULL;

@@ -65,6 +65,9 @@
 /* A score that no constraint outweighs. */
 #define CLUSTER_SCORE_NEVER (-1000000)
 
+/* The lowest score with which Pacemaker promotes. Here, 0 means none. */
+#define CLUSTER_SCORE_ZERO (-2)
+
 struct cluster;
 
 /* What the texts point into must outlive it. */

@@ -115,11 +115,13 @@ enum program_state {
     PROGRAM_SILENT       /* something of it runs, and does not answer: `why` */
 };
 
-/* Promotion scores: -INFINITY, 1, 2, and the claim of supervise/program/score.h. */
+/* Promotion scores: -INFINITY, 1, 2, 0, and the claim of supervise/program/score.h. The database agents
+ * keep these numbers in a file, which the processes of an earlier release may read. */
 enum program_score {
     PROGRAM_NEVER = 0,
     PROGRAM_READY,
     PROGRAM_PREFERRED,
+    PROGRAM_LAST_RESORT,
     PROGRAM_CLAIMED
 };
 

@@ -43,10 +43,13 @@ const char *score_ask(struct score *score, const char *word, bool scored)
         score->usual = PREFERRED;
     } else if (scored && strcmp(word, "ready") == 0) {
         score->usual = READY;
+    } else if (scored && strcmp(word, "last-resort") == 0) {
+        score->usual = CLUSTER_SCORE_ZERO;
     } else if (scored && strcmp(word, "never") == 0) {
         score->usual = CLUSTER_SCORE_NEVER;
     } else {
-        return "it must be preferred, ready or never, with --scored";
+        return "it must be preferred, ready, last-resort or never, with "
+               "--scored";
     }
     publish(score);
     return NULL;

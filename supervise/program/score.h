@@ -4,6 +4,7 @@
  *   The agent chooses it with a word:
  *
  *      never       -INFINITY
+ *      last-resort 0
  *      ready       1
  *      preferred   2
  *      claimed     10000, instead of 1 or 2, until the role is set again or for a minute

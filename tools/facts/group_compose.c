@@ -142,16 +142,20 @@ static void from_pacemaker(const struct group *group, json_t *member,
                       : "stopped");
     snprintf(key, sizeof key, "master-%s",
              tree_get_text(group->resource, "name"));
-    long long score =
-        atoll(tree_get_text(json_object_get(node, "attributes"), key));
-    if (runs && score > 0)
-        tree_number(member, "score", (uint64_t)score);
+    const char *score = tree_get_text(json_object_get(node, "attributes"), key);
+    /* A database's standby with a newer server has the score 0. */
+    const bool offers =
+        atoll(score) > 0 ||
+        (strcmp(score, "0") == 0 && cluster_is_database(group->resource));
+
+    if (runs && offers)
+        tree_number(member, "score", (uint64_t)atoll(score));
     tree_flag(member, "serves",
               cluster_serves(group->cluster, group->resource, name));
     if (tree_get_flag(group->resource, "clone") || group->replicated)
-        tree_flag(
-            member, "sound",
-            runs && (score > 0 || cluster_promoted_max(group->resource) == 0));
+        tree_flag(member, "sound",
+                  runs &&
+                      (offers || cluster_promoted_max(group->resource) == 0));
     else
         tree_flag(member, "sound", runs || tree_is(node, "state", "online"));
 }
