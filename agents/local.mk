@@ -23,6 +23,7 @@ librecord_a_SOURCES = agents/database/flow/keys.h \
 	agents/database/rules/preconditions.def agents/database/mysql/preconditions.def \
 	agents/database/pgsql/preconditions.def agents/database/redis/preconditions.def \
 	agents/database/rules/record.c agents/database/rules/record.h \
+	agents/database/rules/server_version.c agents/database/rules/server_version.h \
 	agents/database/rules/sessions.c agents/database/rules/sessions.h \
 	agents/database/rules/site.c agents/database/rules/site.h \
 	agents/database/rules/state.c agents/database/rules/state.h \

@@ -392,6 +392,15 @@ const char *ocf_text(const struct ocf *ocf, size_t param)
     return ocf->values[param].text;
 }
 
+void ocf_replace_text(struct ocf *ocf, size_t param, const char *text)
+{
+    const char *fallback = ocf->agent->params[param].fallback;
+
+    ocf->values[param].given = *text != '\0';
+    ocf->values[param].text =
+        *text == '\0' && fallback != NULL ? fallback : text;
+}
+
 int64_t ocf_number(const struct ocf *ocf, size_t param)
 {
     return ocf->values[param].number;

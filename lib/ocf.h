@@ -177,6 +177,9 @@ const struct ocf_param *ocf_param_at(const struct ocf *ocf, size_t param);
  * wrote it, also when that is bad. `param` is its place in the table. */
 const char *ocf_text(const struct ocf *ocf, size_t param);
 
+/* From now on, the action has this text for the parameter. "": its default. The text must last. */
+void ocf_replace_text(struct ocf *ocf, size_t param, const char *text);
+
 /* BOOLEAN, INTEGER, TIME, SIZE: its value; the default's (0 if none) when what
  * the user wrote is bad. */
 int64_t ocf_number(const struct ocf *ocf, size_t param);

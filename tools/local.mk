@@ -65,6 +65,7 @@ libadmin_a_SOURCES = \
 	tools/upgrade/upgrade_back.c tools/upgrade/upgrade_back.h \
 	tools/upgrade/upgrade_finish.c tools/upgrade/upgrade_finish.h \
 	tools/upgrade/upgrade_forward.c tools/upgrade/upgrade_forward.h \
+	tools/upgrade/upgrade_rolling.c tools/upgrade/upgrade_rolling.h \
 	tools/upgrade/upgrade_state.c tools/upgrade/upgrade_state.h \
 	tools/upgrade/upgrade_verify.c tools/upgrade/upgrade_verify.h \
 	tools/commands/verify.c \

@@ -179,6 +179,14 @@ const char *started_next(const char *parameter)
     return getenv(name);
 }
 
+void started_use_next(struct ocf *ocf, size_t param)
+{
+    const char *next = started_next(ocf_param_at(ocf, param)->name);
+
+    if (next != NULL)
+        ocf_replace_text(ocf, param, next);
+}
+
 const char *started_outdated(void)
 {
     return variable(OUTDATED);

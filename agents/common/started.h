@@ -36,4 +36,7 @@ const char *started_outdated(void);
 /* The value that the next start gets; NULL unless that parameter is pending. */
 const char *started_next(const char *parameter);
 
+/* If that parameter, which is a text, is pending: the action has its next value from now on. */
+void started_use_next(struct ocf *ocf, size_t param);
+
 #endif

@@ -103,9 +103,10 @@ struct driver_status {
     /* Its log does not bring all of its writes to a standby: see `unlogged` in record.h. */
     bool unlogged;
 
-    char source[RECORD_NAME_BYTES]; /* the node that it follows; "": none */
-    struct position position;       /* of all that it has received */
-    unsigned delay_s;               /* with which it applies writes */
+    char source[RECORD_NAME_BYTES];     /* the node that it follows; "": none */
+    struct position position;           /* of all that it has received */
+    unsigned delay_s;                   /* with which it applies writes */
+    char version[SERVER_VERSION_BYTES]; /* rules/server_version.h; may be "" */
 
     /* Of a primary: how many standbys a write waits for, how many could acknowledge one
      * now, and how long a client has been waiting for that (0: none is). */
@@ -259,6 +260,11 @@ struct driver {
      * call, `rebuild` returns 0 for the same data, also after a restart. NULL: `rebuild` returns 0 only when it has
      * just caught up with its donor. */
     int (*forget_copy)(void *context);
+
+    /* The version of the program that would open a copy; "": not known. No copy begins from a server of another
+     * series. NULL: `rebuild` itself refuses what the server cannot load. */
+    void (*installed_version)(void *context,
+                              char version[SERVER_VERSION_BYTES]);
 
     /* Starts sending a whole copy to the node that made the ticket. NULL: never needed. */
     int (*send_copy)(void *context, const char *node, const char *ticket);

@@ -61,11 +61,33 @@ static void describe(const struct record_change *change)
                          : "the primary has too few standbys");
 }
 
+/* Redis' standby loads an older server's copy, and refuses a newer one's before it discards its data. */
+static void check_series(const struct record_change *change)
+{
+    const struct record *record = &change->old;
+    const struct record_node *own = record_get(record, change->node),
+                             *primary = record_get(record, record->primary);
+    struct health health[RECORD_NODES];
+
+    if (!tree_is(change->resource, "agent", "mysql") || primary == NULL ||
+        record_store_group.read_health(change->store, record, health) != 0)
+        return;
+    const char *ours = health[own - record->nodes].version,
+               *theirs = health[primary - record->nodes].version;
+
+    /* A node that does not replicate loses nothing while its copy waits. */
+    if (health_replicates(&health[own - record->nodes], record) &&
+        server_version_compare(ours, theirs) != 0)
+        findings_add(change->result, PLAN_OTHER_SERIES, change->name,
+                     change->node, ours, theirs, change->name);
+}
+
 static void plan(struct record_change *change)
 {
     switch (override_reinit(&change->next, change->node)) {
     case OVERRIDE_DONE:
         describe(change);
+        check_series(change);
         break;
     case OVERRIDE_UNREPORTED:
         record_change_unreported(change);

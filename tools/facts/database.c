@@ -294,6 +294,8 @@ void database_amend(struct group *group, const char *run_dir)
         if (!view_runs(&view, member))
             continue;
         tree_string(member, "health", health_state_name(at.health.state));
+        if (at.health.version[0] != '\0')
+            tree_string(member, "server_version", at.health.version);
         (tree_get_flag(member, "serves") ? database_member_judge_promoted
                                          : database_member_judge_standby)(&at);
         if (tree_get_flag(member, "serves"))

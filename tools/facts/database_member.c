@@ -122,6 +122,9 @@ static bool judge_data(const struct place *at)
     if ((state == HEALTH_FOREIGN && !ordered) ||
         (at->recorded != NULL && at->recorded->foreign)) {
         set_foreign(at);
+    } else if (at->health.reason.code == HEALTH_OTHER_SERIES) {
+        diagnose_set(at->member, MEMBER_OTHER_SERIES, at->health.why,
+                     at->view->name);
     } else if (state == HEALTH_COPYING || ordered) {
         set_copying(at, state == HEALTH_COPYING || state == HEALTH_BUSY
                             ? why_or(at, "its data are being resynchronized")

@@ -120,6 +120,24 @@ int restart_standby(const struct call *call, const json_t *resource,
     return code;
 }
 
+int restart_await_all(const struct call *call, const json_t *resource)
+{
+    struct call ours;
+    const struct restart restart = borrow(call, &ours, resource);
+    int code = COMMAND_GOOD;
+    struct group group;
+
+    ours.given[RESTART_OPTION_ALONE] = "";
+    group_read_now(&group, &ours, restart.name, true);
+    TREE_EACH (member, group.tree, "members") {
+        if (code == COMMAND_GOOD && tree_has(member, "health"))
+            code = restart_steps_await(&restart, tree_get_text(member, "node"));
+    }
+    group_free(&group);
+    json_decref(restart.result);
+    return code;
+}
+
 /* ---- the command ---- */
 
 static int restart_database(json_t *cluster, const struct call *call)

@@ -26,4 +26,7 @@ int restart_in_turn(const struct call *call, const json_t *resource,
 int restart_standby(const struct call *call, const json_t *resource,
                     const char *node);
 
+/* Waits until all servers replicate. */
+int restart_await_all(const struct call *call, const json_t *resource);
+
 #endif

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "agents/database/rules/server_version.h"
 #include "tools/commands/move_check.h"
 #include "tools/commands/ready.h"
 #include "tools/facts/database.h"
@@ -30,6 +31,27 @@ bool restart_check_has_delayed_spare(const struct group *group)
     return false;
 }
 
+static int compare_with_primary(const struct group *group, const json_t *member)
+{
+    return server_version_compare(
+        tree_get_text(member, "server_version"),
+        tree_get_text(group->primary, "server_version"));
+}
+
+bool restart_check_is_left_behind(const struct group *group,
+                                  const json_t *member)
+{
+    return !tree_get_flag(member, "sound") &&
+           compare_with_primary(group, member) < 0;
+}
+
+static bool awaits_upgrade(const struct group *group, const json_t *member)
+{
+    return restart_check_is_left_behind(group, member) ||
+           (rules_match(member, MEMBER_OTHER_SERIES) &&
+            compare_with_primary(group, member) > 0);
+}
+
 void restart_check_servers(const struct group *group, const struct call *call,
                            json_t *result)
 {
@@ -38,7 +60,7 @@ void restart_check_servers(const struct group *group, const struct call *call,
                             ? tree_get_number(group->tree, "sound_standbys")
                             : 1,
              wanted = cluster_standbys_wanted(group->resource);
-    size_t servers = 0;
+    size_t servers = 0, left_behind = 0;
 
     TREE_EACH (member, group->tree, "members") {
         bool runs = tree_has(member, "health");
@@ -48,12 +70,14 @@ void restart_check_servers(const struct group *group, const struct call *call,
                                            tree_get_text(member, "node")))
             tree_copy(findings_add(result, SWITCHOVER_UNMANAGED, group->name),
                       member, "node");
+        else if (awaits_upgrade(group, member))
+            left_behind += restart_check_is_left_behind(group, member);
         else if (diagnose_is_fault(member) ||
                  (runs && tree_has(member, "rule") &&
                   !tree_get_flag(member, "sound")))
             findings_add_diagnosis(result, SEVERITY_ERROR, group->name, member);
     }
-    if (restart_check_is_refused(result))
+    if (restart_check_is_refused(result) || left_behind > 0)
         return;
     if (servers == 1)
         findings_add(result, RESTART_NO_STANDBY, group->name,

@@ -22,8 +22,14 @@ bool restart_check_refuses_statements(const struct call *call);
  */
 bool restart_check_has_delayed_spare(const struct group *group);
 
+/* Whether the member does not replicate, and runs an older series than the primary. Its restart
+ * with the newer one is the remedy, so it comes first. */
+bool restart_check_is_left_behind(const struct group *group,
+                                  const json_t *member);
+
 /* Checks that all servers are managed and sound, and that one can be spared. A node on which the
- * database is not meant to run is no obstacle. */
+ * database is not meant to run is no obstacle. Nor is one that is left behind, or one whose copy
+ * waits for the upgrade of the primary. */
 void restart_check_servers(const struct group *group, const struct call *call,
                            json_t *result);
 

@@ -38,7 +38,8 @@ static void add_standbys(const struct group *group, json_t *result,
     TREE_EACH (member, group->tree, "members") {
         if (member != database_primary_or_candidate(group) &&
             tree_has(member, "health") &&
-            defects_has(member, DEFECTS_UNREADY) == unready)
+            (defects_has(member, DEFECTS_UNREADY) ||
+             !tree_get_flag(member, "sound")) == unready)
             restart_plan_add_restart(result, member);
     }
 }

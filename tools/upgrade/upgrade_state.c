@@ -138,9 +138,16 @@ void upgrade_say(struct upgrade *upgrade, const char *format, ...)
     va_start(list, format);
     tree_vtext(notes, NULL, format, list);
     va_end(list);
-    text_paragraph(
-        TEXT_PLAIN, "  - ", "%s",
-        json_string_value(json_array_get(notes, json_array_size(notes) - 1)));
+    const size_t last = json_array_size(notes) - 1;
+
+    for (size_t i = 0; i < last; i++) {
+        if (json_equal(json_array_get(notes, i), json_array_get(notes, last))) {
+            json_array_remove(notes, last);
+            return;
+        }
+    }
+    text_paragraph(TEXT_PLAIN, "  - ", "%s",
+                   json_string_value(json_array_get(notes, last)));
 }
 
 void upgrade_say_warnings(struct upgrade *upgrade)

@@ -17,6 +17,8 @@ enum {
     UPGRADE_OPTION_FINISH,
     UPGRADE_OPTION_CHECK,
     UPGRADE_OPTION_TIMEOUT,
+    UPGRADE_OPTION_LONG,
+    UPGRADE_OPTION_ALONE,
     UPGRADE_OPTIONS
 };
 
@@ -66,7 +68,7 @@ int upgrade_check_parameters(const struct upgrade *upgrade);
 
 /* ---- the result ---- */
 
-/* Prints a note, and adds it to the result. */
+/* Prints a note, and adds it to the result, unless that has the same one. */
 __attribute__((format(printf, 2, 3))) void upgrade_say(struct upgrade *upgrade,
                                                        const char *format, ...);
 

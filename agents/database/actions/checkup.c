@@ -88,6 +88,16 @@ static void check_promotion(const struct ocf *ocf,
                         setback.failures, setback.cause);
 }
 
+static void check_series(const struct failover_out *out,
+                         struct inspection *inspection)
+{
+    inspection_checked(inspection, PRECONDITION_SERIES);
+    if (server_version_compare(out->version, out->primary_version) != 0)
+        inspection_fail(inspection, PRECONDITION_SERIES,
+                        "it runs %s, and the primary %s", out->version,
+                        out->primary_version);
+}
+
 static void check_disk(struct inspection *inspection, const char *path,
                        const struct statvfs *disk)
 {
@@ -150,6 +160,7 @@ static void inspect(const struct action *action, struct inspection *inspection)
     if (inspection_is_due(inspection, PRECONDITION_DISK_SPACE))
         check_disks(action, inspection);
     check_promotion(action->ocf, inspection);
+    check_series(&failover->out, inspection);
     ports_inspect(action, inspection);
     const bool complete =
         failover->driver->inspect == NULL ||

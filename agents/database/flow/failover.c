@@ -176,6 +176,8 @@ static void find_primary(struct failover *failover,
                                   : failover_successor(failover, record);
     memcpy(failover->out.primary, record->primary,
            sizeof failover->out.primary);
+    memcpy(failover->out.primary_version, health->version,
+           SERVER_VERSION_BYTES);
     failover->out.term = record->term;
     failover->out.term_name = site_term_name(record);
     failover->out.overtaken =
@@ -265,6 +267,7 @@ enum failover_result failover_publish(struct failover *failover, bool promoted,
     if (failover_read_view(failover, &view) != 0)
         return FAILOVER_UNKNOWN;
     snprintf(health.why, sizeof health.why, "%s", failover->out.why);
+    memcpy(health.version, failover->out.version, SERVER_VERSION_BYTES);
     if (health.state == HEALTH_WAITING || health.state == HEALTH_STALLED ||
         health.state == HEALTH_BUSY ||
         failover->out.reason.code == HEALTH_UNACKNOWLEDGED ||
@@ -323,6 +326,7 @@ int failover_monitor_server(struct failover *failover,
     if (rc == 0) {
         failover->out.position = status->position;
         failover->out.writable = status->writable;
+        memcpy(failover->out.version, status->version, SERVER_VERSION_BYTES);
         if (status->refused)
             memcpy(failover->out.refusal, status->trouble,
                    sizeof failover->out.refusal);

@@ -131,6 +131,7 @@ struct failover_out {
     struct position position;     /* the server's, when it was last asked */
     char refusal
         [DRIVER_TROUBLE_BYTES]; /* its trouble, when it was last `refused` */
+    char version[SERVER_VERSION_BYTES]; /* the server's, if it has told it */
     enum failover_reads reads;
     /* For the log: the rows of rows.def that have acted, each after a space. */
     char rows[FAILOVER_ROWS_BYTES];
@@ -154,6 +155,7 @@ struct failover_out {
      * writes, and is not about to be replaced. */
     enum failover_successor successor;
     char primary[RECORD_NAME_BYTES];
+    char primary_version[SERVER_VERSION_BYTES];
     uint64_t term, term_name; /* the record's, and its site_term_name */
     bool serves, overtaken;
 };

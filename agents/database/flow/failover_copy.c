@@ -241,6 +241,29 @@ static enum failover_result prepare_copy(struct failover *failover,
     return FAILOVER_DONE;
 }
 
+/* Whether the copy has to wait, because this node's server could not open it. Then it says so. */
+static bool crosses_series(struct failover *failover, const char *source)
+{
+    char own[SERVER_VERSION_BYTES];
+    struct fitness_view view;
+
+    if (failover->driver->installed_version == NULL ||
+        failover_read_view(failover, &view) != 0)
+        return false;
+    const char *theirs = fitness_version_of(&view, source);
+
+    failover->driver->installed_version(failover->driver_context, own);
+    if (server_version_compare(own, theirs) == 0)
+        return false;
+    failover->out.state = HEALTH_STALLED;
+    failover->out.reason = health_make_reason(HEALTH_OTHER_SERIES, source);
+    failover_explain(
+        failover,
+        "it needs a full copy, but has %s installed, and %.60s runs %s", own,
+        source, theirs);
+    return true;
+}
+
 /* Records that the data are being replaced, and their position: a member may have
  * acknowledged writes that the copy lacks. Returns as prepare_copy. */
 static enum failover_result begin_copy(struct failover *failover,
@@ -273,6 +296,8 @@ static enum failover_result begin_copy(struct failover *failover,
         }
         if (own == NULL)
             return FAILOVER_DONE;
+        if (crosses_series(failover, source))
+            return FAILOVER_WAITS;
         /* A source that is down or busy may yet become the primary. */
         if (failover->driver->allow_rewind != NULL &&
             is_for_promotion(decision) && answers(failover, &record, source))

@@ -4,6 +4,7 @@
 #include "agents/database/actions/database.h"
 #include "agents/database/mysql/commands/handback.h"
 #include "agents/database/mysql/commands/reconfigure.h"
+#include "agents/database/mysql/commands/upgrade.h"
 #include "agents/database/mysql/copy/adoption.h"
 #include "agents/database/mysql/copy/copy.h"
 #include "agents/database/mysql/driver.h"
@@ -208,8 +209,8 @@ static enum database_takeover take_over(void *context)
                : DATABASE_TAKEOVER_REFUSED;
 }
 
-static const struct order_task *const orders[] = {mysql_reconfigure_tasks,
-                                                  drill_tasks, NULL};
+static const struct order_task *const orders[] = {
+    mysql_reconfigure_tasks, mysql_upgrade_tasks, drill_tasks, NULL};
 
 static const struct database_kind kind = {
     .driver = &mysql_driver,

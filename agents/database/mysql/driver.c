@@ -16,6 +16,7 @@
 #include "agents/database/mysql/role/rebuild.h"
 #include "agents/database/mysql/role/upkeep.h"
 #include "agents/database/mysql/server/activity.h"
+#include "agents/database/mysql/server/config.h"
 #include "agents/database/mysql/server/site.h"
 #include "agents/database/mysql/start.h"
 
@@ -30,9 +31,16 @@ static int upkeep_and_report(void *context, struct driver_status *status)
         return 1;
     if (rc == 0)
         rc = mysql_upkeep(session, status);
+    if (rc == 0 && session->conn != NULL)
+        mysql_conn_version(session->conn, status->version);
     if (rc == 0 && !status->writable)
         mysql_myisam_report(session->ocf, status);
     return rc;
+}
+
+static void installed_version(void *context, char version[SERVER_VERSION_BYTES])
+{
+    mysql_config_version(((struct mysql_session *)context)->ocf, version);
 }
 
 const struct driver mysql_driver = {.monitor = upkeep_and_report,
@@ -57,6 +65,7 @@ const struct driver mysql_driver = {.monitor = upkeep_and_report,
                                     .fetch = mysql_follow_fetch,
                                     .rebuild = mysql_rebuild,
                                     .forget_copy = mysql_rebuild_forget_copy,
+                                    .installed_version = installed_version,
                                     .send_copy = mysql_rebuild_send_copy,
                                     .set_sync = mysql_promote_set_sync,
                                     .promote = mysql_promote};

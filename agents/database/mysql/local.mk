@@ -7,6 +7,7 @@ dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-copy-backup
 dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-copy-clone
 dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-copy-swap
 dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-copy-browse
+dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-upgrade
 agent_PROGRAMS += hotwarm-copy
 hotwarm_copy_SOURCES = agents/database/mysql/copy/hotwarm_copy.c
 hotwarm_copy_LDADD = libusage.a $(OPENSSL_LIBS)
@@ -19,6 +20,7 @@ driver_sources += \
 	agents/database/mysql/commands/effects.c agents/database/mysql/commands/effects.h \
 	agents/database/mysql/commands/preview.c agents/database/mysql/commands/preview.h \
 	agents/database/mysql/commands/reconfigure.c agents/database/mysql/commands/reconfigure.h \
+	agents/database/mysql/commands/upgrade.c agents/database/mysql/commands/upgrade.h \
 	agents/database/mysql/commands/variable.c agents/database/mysql/commands/variable.h \
 	agents/database/mysql/copy/adoption.c agents/database/mysql/copy/adoption.h \
 	agents/database/mysql/copy/backup.c agents/database/mysql/copy/backup.h \

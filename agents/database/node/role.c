@@ -95,7 +95,10 @@ static void set_score(const struct ocf *ocf, enum program_score score)
     bool withheld = smallfile_exists(run_dir_of(ocf), "withheld") &&
                     pulse_look(ocf).fault != PULSE_WELL;
 
-    program_set_score(ocf, withheld ? PROGRAM_NEVER : score);
+    /* The hotwarm-program of an earlier release knows no last resort. */
+    if (!program_set_score(ocf, withheld ? PROGRAM_NEVER : score) &&
+        !withheld && score == PROGRAM_LAST_RESORT)
+        program_set_score(ocf, PROGRAM_READY);
 }
 
 /* Each monitor and step is a new process, so the file of the score also keeps the last one's rows. */
@@ -131,7 +134,7 @@ void role_withhold(const struct ocf *ocf, bool withholds)
         return;
     runfile_head(text, sizeof text, "%s", run_dir_path(ocf, "score", path));
     /* If no score is stored yet, an action is about to set one. */
-    if (text[0] >= '0' && text[0] <= '0' + PROGRAM_PREFERRED)
+    if (text[0] >= '0' && text[0] <= '0' + PROGRAM_LAST_RESORT)
         set_score(ocf, (enum program_score)(text[0] - '0'));
 }
 
@@ -213,7 +216,8 @@ void role_publish_defects(struct action *action, bool primary)
     offer_score(action, verdict.withholds ? PROGRAM_NEVER
                         : serves_ahead(action) || is_preferred(action)
                             ? PROGRAM_PREFERRED
-                            : PROGRAM_READY);
+                        : verdict.is_newer ? PROGRAM_LAST_RESORT
+                                           : PROGRAM_READY);
     action->degraded = verdict.degraded;
     action->replaceable = verdict.replaceable;
 }

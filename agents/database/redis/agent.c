@@ -13,6 +13,7 @@
 #include "agents/database/order/drill_task.h"
 #include "agents/database/redis/commands/handback.h"
 #include "agents/database/redis/commands/reconfigure.h"
+#include "agents/database/redis/commands/upgrade.h"
 #include "agents/database/redis/copy/old_data.h"
 #include "agents/database/redis/driver.h"
 #include "agents/database/redis/replication/status.h"
@@ -115,8 +116,8 @@ static const char *clash(const struct ocf *ocf, size_t *param)
                : pooler_clash(ocf, param);
 }
 
-static const struct order_task *const orders[] = {redis_reconfigure_tasks,
-                                                  drill_tasks, NULL};
+static const struct order_task *const orders[] = {
+    redis_reconfigure_tasks, redis_upgrade_tasks, drill_tasks, NULL};
 
 static const struct database_kind kind = {
     .driver = &redis_driver,

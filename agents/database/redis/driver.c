@@ -93,7 +93,9 @@ static int upkeep_and_report(void *context, struct driver_status *status)
         !info->syncing && !redis_status_is_silent(redis))
         behind = renew_password(
             redis, database_node(redis->database, info->master_host));
-    return redis_status_read(redis, behind, status);
+    rc = redis_status_read(redis, behind, status);
+    memcpy(status->version, info->version, sizeof status->version);
+    return rc;
 }
 
 static int isolate(struct redis_session *redis)

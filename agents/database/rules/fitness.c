@@ -43,6 +43,15 @@ static bool has_lasted(const struct fitness_view *view, uint64_t since_ms,
     return since_ms != 0 && view->now_ms - since_ms >= ms;
 }
 
+const char *fitness_version_of(const struct fitness_view *view,
+                               const char *node)
+{
+    const struct record_node *entry = record_get(&view->record, node);
+
+    return entry != NULL ? view->health[entry - view->record.nodes].version
+                         : "";
+}
+
 /* --- imports --- */
 
 static bool lacks_import(const struct record *record,
@@ -109,9 +118,12 @@ const char *fitness_choose_donor(const struct fitness_view *view,
      * and a copy of them would hide that.
      */
     for (size_t i = 0; i < record->count; i++)
-        gone[i] = view->health[i].withdrawn ||
-                  (view->health[i].state != HEALTH_UNKNOWN &&
-                   view->health[i].fitness != HEALTH_READY);
+        gone[i] =
+            view->health[i].withdrawn ||
+            server_version_compare(view->health[i].version,
+                                   fitness_version_of(view, source)) != 0 ||
+            (view->health[i].state != HEALTH_UNKNOWN &&
+             view->health[i].fitness != HEALTH_READY);
     donor = record_get(record, own->donor);
     if (strcmp(own->ticket, ticket) == 0 &&
         (donor == NULL || !gone[donor - record->nodes]))
@@ -328,6 +340,25 @@ static bool delays_failover(const struct fitness_view *view)
            !record_is_final(record, record_get(record, record->primary));
 }
 
+/*
+ * The record's primary takes no part, on either side. So the scores do not
+ * change while the role moves, or at a restart of the whole cluster.
+ */
+static bool is_newer(const struct fitness_view *view, const struct health *own)
+{
+    const char *primary = view->record.primary;
+
+    if (own->promoted || strcmp(primary, view->self) == 0)
+        return false;
+    for (size_t i = 0; i < view->record.count; i++) {
+        if (!is_self(view, i) &&
+            strcmp(view->record.nodes[i].name, primary) != 0 &&
+            server_version_compare(own->version, view->health[i].version) > 0)
+            return true;
+    }
+    return false;
+}
+
 static bool withholds(const struct fitness_view *view, struct health *health)
 {
     const struct health *before = previous(view);
@@ -469,6 +500,8 @@ struct fitness_verdict fitness_judge(const struct fitness_view *view,
     uint64_t grace_ms = 0;
 
     health->term = view->record.term;
+    if (health->version[0] == '\0')
+        memcpy(health->version, before->version, sizeof health->version);
     if (health->state == HEALTH_PRIMARY) {
         grace_ms = find_missing_redundancy(view, health->why);
     } else if (own != NULL && own->foreign) {
@@ -500,7 +533,8 @@ struct fitness_verdict fitness_judge(const struct fitness_view *view,
         health->fitness == HEALTH_READY && is_impaired(view, &health->defects);
     if (health->impaired)
         health->fitness = HEALTH_BEHIND;
-    return (struct fitness_verdict){.withholds = withholds(view, health)};
+    return (struct fitness_verdict){.withholds = withholds(view, health),
+                                    .is_newer = is_newer(view, health)};
 }
 
 /* Whether a standby has reported a position that counts, or is likely to do so at once. */

@@ -6,6 +6,8 @@
  *   A node withholds its promotion score while a fitter one runs. A promoted node that
  *   cannot become writable withholds it while another one could, and so gives way.
  *   A defect (precondition.h) makes a standby less fit, unless all nodes have it.
+ *   A standby with a newer server than another one offers a lower score, because that other
+ *   one might be unable to follow it.
  *   Constraints may keep Pacemaker from promoting that other node: after FITNESS_YIELD_MS
  *   without a promotion, the node offers its score again and continues by itself.
  *
@@ -55,7 +57,7 @@ bool fitness_may_copy_import(const struct fitness_view *view, char *why,
 
 /*
  * The node that this one should ask for the copy with that ticket: a ready
- * standby, or else `source`. NULL if the record already has this request and
+ * standby of the same series as `source`, or else `source`. NULL if the record already has this request and
  * its donor is still fit, or if the record has no entry for this node.
  */
 const char *fitness_choose_donor(const struct fitness_view *view,
@@ -65,6 +67,10 @@ const char *fitness_choose_donor(const struct fitness_view *view,
  * it would serve in spite of its defects. */
 bool fitness_may_succeed(const struct fitness_view *view, size_t i);
 
+/* That of the node's last health; "": not known. */
+const char *fitness_version_of(const struct fitness_view *view,
+                               const char *node);
+
 struct fitness_verdict {
     /*
      * This node is the primary, and has ready standbys. Each of them has
@@ -73,10 +79,12 @@ struct fitness_verdict {
      */
     bool replaceable;
     bool withholds; /* its promotion score */
+    bool is_newer;  /* than another standby, which should come first */
     bool degraded;  /* a primary has lacked redundancy for too long */
 };
 
-/* Completes `health`, in which the action has set `state`, `why`, `promoted` and `defects`. */
+/* Completes `health`, in which the action has set `state`, `why`, `promoted` and `defects`, and
+ * `version` if the server has told it. */
 struct fitness_verdict fitness_judge(const struct fitness_view *view,
                                      struct health *health);
 

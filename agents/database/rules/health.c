@@ -12,9 +12,9 @@ static const char *const states[] = {"unknown", "primary", "streaming",
                                      "foreign", "busy"};
 
 static const char *const codes[] = {
-    "other",       "possible-loss",  "choose-data",
-    "unreachable", "resynchronizes", "cannot-apply",
-    "behind",      "unacknowledged", "unfollowed"};
+    "other",          "possible-loss", "choose-data", "unreachable",
+    "resynchronizes", "cannot-apply",  "behind",      "unacknowledged",
+    "unfollowed",     "other-series"};
 
 struct health_reason health_make_reason(enum health_code code, const char *node)
 {
@@ -111,7 +111,8 @@ static size_t print_reason(const struct health_reason *reason, char *text,
 
 void health_parse(const char *text, struct health *health)
 {
-    const char *state = find(text, "state"), *why = find(text, "why");
+    const char *state = find(text, "state"), *why = find(text, "why"),
+               *version = find(text, "server_version");
     uint64_t fitness = number(text, "fitness");
     size_t len = strcspn(state, "\n");
 
@@ -133,6 +134,8 @@ void health_parse(const char *text, struct health *health)
     parse_reason(find(text, "reason"), &health->reason);
     health->since_ms = number(text, "since");
     health->yields_ms = number(text, "yields");
+    snprintf(health->version, sizeof health->version, "%.*s",
+             (int)strcspn(version, "\n"), version);
     snprintf(health->why, sizeof health->why, "%.*s", (int)strcspn(why, "\n"),
              why);
 }
@@ -156,6 +159,9 @@ void health_print(const struct health *health, char text[HEALTH_TEXT_BYTES])
     if (health->impaired)
         len += (size_t)snprintf(text + len, HEALTH_TEXT_BYTES - len,
                                 "impaired 1\n");
+    if (health->version[0] != '\0')
+        len += (size_t)snprintf(text + len, HEALTH_TEXT_BYTES - len,
+                                "server_version %s\n", health->version);
     if (health->format > 0)
         snprintf(text + len, HEALTH_TEXT_BYTES - len, "format %" PRIu64 "\n",
                  health->format);

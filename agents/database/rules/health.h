@@ -14,6 +14,7 @@
  *      gave_way 0
  *      why cannot connect to node1 port 5432: Connection timed out
  *      reason unreachable node1 5432
+ *      server_version MariaDB 10.11.6
  *
  *   Start and stop remove it, and it expires when a few monitors in a row have not run. They
  *   also set hotwarm:reports:RESOURCE:NODE, which stays: a node that has that and no health
@@ -28,10 +29,11 @@
 #define HOTWARM_AGENTS_DATABASE_RULES_HEALTH_H
 
 #include "agents/database/rules/record.h"
+#include "agents/database/rules/server_version.h"
 
 enum {
     HEALTH_WHY_BYTES = 512,
-    HEALTH_TEXT_BYTES = HEALTH_WHY_BYTES + RECORD_NAME_BYTES + 320
+    HEALTH_TEXT_BYTES = HEALTH_WHY_BYTES + RECORD_NAME_BYTES + 384
 };
 
 enum health_state {
@@ -65,7 +67,8 @@ enum health_code {
     HEALTH_CANNOT_APPLY,   /* it receives writes, and fails to apply them */
     HEALTH_LAGS,           /* it applies writes, but is far behind */
     HEALTH_UNACKNOWLEDGED, /* too few standbys answer a strict primary */
-    HEALTH_UNFOLLOWED      /* too few are connected to it, and writes wait */
+    HEALTH_UNFOLLOWED,     /* too few are connected to it, and writes wait */
+    HEALTH_OTHER_SERIES /* it needs a copy from `node`, which has another series */
 };
 
 struct health_reason {
@@ -101,6 +104,7 @@ struct health {
     uint64_t yields_ms; /* since when it has waited for a fitter node */
     char why[HEALTH_WHY_BYTES]; /* one line; "": all is well */
     struct health_reason reason;
+    char version[SERVER_VERSION_BYTES]; /* of the server; "": not known */
     bool uncoded; /* an older agent has made the report, without `reason` */
 };
 

@@ -342,4 +342,9 @@ static int run(const struct order_call *call)
     return config_task_run(call, &driver);
 }
 
+int mysql_reconfigure_try(void *context, const char *path)
+{
+    return try_file(context, path, (const char *const[]){NULL});
+}
+
 const struct order_task mysql_reconfigure_tasks[] = {{"config-*", 2, run}, {0}};

@@ -6,4 +6,8 @@
 
 extern const struct order_task mysql_reconfigure_tasks[];
 
+/* Lets the server's program try the configuration with this main file. Takes a session, and returns 0, or
+ * fails as a task does. */
+int mysql_reconfigure_try(void *context, const char *path);
+
 #endif

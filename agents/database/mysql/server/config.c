@@ -1,5 +1,6 @@
 #include "agents/database/mysql/server/config.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -253,34 +254,45 @@ const char *mysql_config_split(const char *option,
     return option[len] == '=' ? option + len + 1 : NULL;
 }
 
+void mysql_config_version(const struct ocf *ocf,
+                          char version[SERVER_VERSION_BYTES])
+{
+    const char *at = NULL;
+    char error[LAUNCH_LINE_MAX];
+    struct buf output = {0};
+    struct argv argv = {0};
+
+    *version = '\0';
+    argv_add(&argv, "%s", mysql_config_binary(ocf));
+    argv_add_text(&argv, "--no-defaults --version");
+    if (capture(ocf, &argv, MYSQL_CONFIG_ASK_MS, "error", &output, error) == 0)
+        at = strstr(buf_text(&output), "Ver ");
+    if (at != NULL && isdigit((unsigned char)at[strlen("Ver ")]))
+        server_version_print(strstr(at, "MariaDB") != NULL ? "MariaDB"
+                                                           : "MySQL",
+                             at + strlen("Ver "), version);
+    buf_free(&output);
+}
+
 enum mysql_product mysql_config_product(const struct ocf *ocf,
                                         char too_old[LAUNCH_LINE_MAX])
 {
     /* Older MariaDB cannot cut its binary log in crash recovery. Older MySQL lacks the
      * statements and plugins that are named after SOURCE and REPLICA. */
-    static const struct {
-        const char *name, *oldest;
-    } products[] = {[MYSQL_MARIADB] = {"MariaDB", "10.6.2"},
-                    [MYSQL_ORACLE] = {"MySQL", "8.0.26"}};
-    const char *binary = mysql_config_binary(ocf), *at = NULL;
-    enum mysql_product product = MYSQL_UNKNOWN_PRODUCT;
-    char error[LAUNCH_LINE_MAX], version[16];
-    struct buf output = {0};
-    struct argv argv = {0};
+    static const char *const oldest[] = {
+        [MYSQL_MARIADB] = "MariaDB 10.6.2", [MYSQL_ORACLE] = "MySQL 8.0.26"};
+    char version[SERVER_VERSION_BYTES];
 
     too_old[0] = '\0';
-    argv_add(&argv, "%s", binary);
-    argv_add_text(&argv, "--no-defaults --version");
-    if (capture(ocf, &argv, MYSQL_CONFIG_ASK_MS, "error", &output, error) == 0)
-        at = strstr(buf_text(&output), "Ver ");
-    if (at != NULL && sscanf(at, "Ver %15[0-9.]", version) == 1) {
-        product = strstr(buf_text(&output), "MariaDB") != NULL ? MYSQL_MARIADB
-                                                               : MYSQL_ORACLE;
-        if (strverscmp(version, products[product].oldest) < 0)
-            snprintf(too_old, LAUNCH_LINE_MAX,
-                     "%.60s is %s %s: install %s or later", binary,
-                     products[product].name, version, products[product].oldest);
-    }
-    buf_free(&output);
+    mysql_config_version(ocf, version);
+    if (*version == '\0')
+        return MYSQL_UNKNOWN_PRODUCT;
+    const enum mysql_product product =
+        strstr(version, "MariaDB") != NULL ? MYSQL_MARIADB : MYSQL_ORACLE;
+
+    if (strverscmp(version, oldest[product]) < 0)
+        snprintf(too_old, LAUNCH_LINE_MAX, "%.60s is %s: install %s or later",
+                 mysql_config_binary(ocf), version,
+                 strchr(oldest[product], ' ') + 1);
     return product;
 }

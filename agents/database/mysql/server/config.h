@@ -12,6 +12,7 @@
 
 #include "agents/common/argv.h"
 #include "agents/common/launch.h"
+#include "agents/database/rules/server_version.h"
 #include "lib/buf.h"
 
 enum { MYSQL_CONFIG_ASK_MS = 15000, MYSQL_CONFIG_NAME_BYTES = 512 };
@@ -52,6 +53,10 @@ int mysql_config_list(const struct ocf *ocf, bool mysql, const char *path,
 /* An option's name, with underscores for dashes. Returns its value; NULL if it has none. */
 const char *mysql_config_split(const char *option,
                                char name[MYSQL_CONFIG_NAME_BYTES]);
+
+/* Of the executable; "" if it does not tell. */
+void mysql_config_version(const struct ocf *ocf,
+                          char version[SERVER_VERSION_BYTES]);
 
 enum mysql_product { MYSQL_UNKNOWN_PRODUCT, MYSQL_MARIADB, MYSQL_ORACLE };
 

@@ -457,3 +457,15 @@ bool mysql_conn_is_mariadb(const struct mysql_conn *conn)
     return strstr(library.mysql_get_server_info(conn->mysql), "MariaDB") !=
            NULL;
 }
+
+/* MariaDB 10 puts "5.5.5-" first, for old clients. The library removes that only if it recognizes the server. */
+void mysql_conn_version(const struct mysql_conn *conn,
+                        char version[SERVER_VERSION_BYTES])
+{
+    const char *number = library.mysql_get_server_info(conn->mysql);
+
+    if (strncmp(number, "5.5.5-", 6) == 0)
+        number += 6;
+    server_version_print(mysql_conn_is_mariadb(conn) ? "MariaDB" : "MySQL",
+                         number, version);
+}

@@ -24,6 +24,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "agents/database/rules/server_version.h"
+
 enum {
     MYSQL_ERROR_BYTES = 512,
     MYSQL_NO_TABLE = 1146,     /* ER_NO_SUCH_TABLE */
@@ -104,5 +106,8 @@ void mysql_conn_set_error(struct mysql_conn *conn, const char *why);
 
 /* False for MySQL. */
 bool mysql_conn_is_mariadb(const struct mysql_conn *conn);
+
+void mysql_conn_version(const struct mysql_conn *conn,
+                        char version[SERVER_VERSION_BYTES]);
 
 #endif

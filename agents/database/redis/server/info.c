@@ -97,27 +97,21 @@ static void parse_memory(const char *text, struct redis_info *info)
          number(text, "current_eviction_exceeded_time") >= EVICTION_MS);
 }
 
+/* Valkey reports a redis_version too, for clients. */
 static void parse_version(const char *text, struct redis_info *info)
 {
-    char redis[16], valkey[16], *minor;
-    bool is_valkey = find(text, "valkey_version", valkey, sizeof valkey);
+    char number[16];
+    const bool is_valkey = find(text, "valkey_version", number, sizeof number);
 
-    find(text, "redis_version", redis, sizeof redis);
-    info->series = 100 * (unsigned)strtoul(redis, &minor, 10);
-    if (*minor == '.')
-        info->series += (unsigned)strtoul(minor + 1, NULL, 10);
-    info->valkey_major = (unsigned)strtoul(valkey, NULL, 10);
-    snprintf(info->version, sizeof info->version, "%s %s",
-             is_valkey ? "Valkey" : "Redis", is_valkey ? valkey : redis);
+    if (!is_valkey)
+        find(text, "redis_version", number, sizeof number);
+    server_version_print(is_valkey ? "Valkey" : "Redis", number, info->version);
 }
 
-/* Valkey reports redis_version 7.2, and wrote that format up to its version 8. */
 bool redis_info_can_load(const struct redis_info *reader,
                          const struct redis_info *writer)
 {
-    return writer->series <= reader->series &&
-           (writer->valkey_major <= 8 ||
-            writer->valkey_major <= reader->valkey_major);
+    return server_version_obstacle(writer->version, reader->version) == NULL;
 }
 
 bool redis_info_client_host(const char *line, char host[REDIS_HOST_BYTES])

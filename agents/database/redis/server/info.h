@@ -5,6 +5,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "agents/database/rules/server_version.h"
+
 enum { REDIS_ID_BYTES = 41, REDIS_HOST_BYTES = 128, REDIS_STANDBYS = 16 };
 
 /* A replication ID ("": none), and the offset of the last byte written under it. */
@@ -15,10 +17,8 @@ struct redis_replid {
 
 struct redis_info {
     char run_id[REDIS_ID_BYTES]; /* changes with each start */
-    char version[24];            /* for people: "Redis 7.0.15" */
-    unsigned series;             /* of redis_version: 702 for 7.2.4 */
-    unsigned valkey_major;       /* 0: it is Redis */
-    bool loading;                /* from disk, or from a primary */
+    char version[SERVER_VERSION_BYTES];
+    bool loading;     /* from disk, or from a primary */
     uint64_t keys;    /* in all databases; a function library counts as one */
     uint64_t errors;  /* failed commands from the AOF or the primary */
     uint64_t evicted; /* keys, in any role */

@@ -20,7 +20,7 @@
 #include "agents/database/server/unmanaged.h"
 #include "lib/result.h"
 
-enum { NOBODY = 65534, LEAST_MAJOR = 7 };
+enum { NOBODY = 65534 };
 
 const char *redis_paths_binary(const struct ocf *ocf)
 {
@@ -76,26 +76,39 @@ unsigned redis_paths_port(const struct ocf *ocf,
                                                      : configured);
 }
 
-bool redis_paths_is_too_old(const struct ocf *ocf, char why[OCF_REASON_MAX + 1])
+/* The line begins with "Redis server v=", "Valkey server v=", or for Valkey 7 with "Server v=". */
+void redis_paths_version(const struct ocf *ocf,
+                         char version[SERVER_VERSION_BYTES])
 {
     const char *const command[] = {"/bin/sh", "-c", "exec \"$0\" --version >&2",
                                    redis_paths_binary(ocf), NULL};
-    const char *version;
     struct launch launch;
 
+    *version = '\0';
     if (launch_start_as(&launch, (char *const *)command, redis_paths_uid(ocf),
                         -1) != 0)
-        return false;
+        return;
     launch.word = " v=";
     launch_finish(&launch, budget_action_ms(ocf, BUDGET_QUICK));
-    version = strstr(launch.line, " v=");
-    if (version == NULL || strtoul(version + 3, NULL, 10) >= LEAST_MAJOR)
+    const char *number = strstr(launch.line, " v=");
+
+    if (number != NULL)
+        server_version_print(strstr(launch.line, "Redis") != NULL ? "Redis"
+                                                                  : "Valkey",
+                             number + strlen(" v="), version);
+}
+
+bool redis_paths_is_too_old(const struct ocf *ocf, char why[OCF_REASON_MAX + 1])
+{
+    char version[SERVER_VERSION_BYTES];
+
+    redis_paths_version(ocf, version);
+    if (server_version_compare(version, "Redis 7.0") >= 0)
         return false;
-    version += 3;
     snprintf(why, OCF_REASON_MAX + 1,
-             "Redis %.*s is too old: install Redis 7.0 or later, or Valkey "
+             "%s is too old: install Redis 7.0 or later, or Valkey "
              "(RHEL 9: dnf module switch-to redis:7)",
-             (int)strspn(version, "0123456789."), version);
+             version);
     return true;
 }
 

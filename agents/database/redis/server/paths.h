@@ -38,6 +38,7 @@
 #include <sys/types.h>
 
 #include "agents/database/redis/server/config.h"
+#include "agents/database/rules/server_version.h"
 #include "lib/ocf.h"
 
 #define REDIS_FILE_HISTORY "hotwarm.history"
@@ -68,6 +69,10 @@ void redis_paths_socket(const struct ocf *ocf, char *path, size_t size);
 /* The parameter, or else the configured port or tls-port. */
 unsigned redis_paths_port(const struct ocf *ocf,
                           const struct redis_config *config, bool tls);
+
+/* Of the program, which it runs as the server's user; "" if that does not tell. */
+void redis_paths_version(const struct ocf *ocf,
+                         char version[SERVER_VERSION_BYTES]);
 
 /* The agent needs Redis 7.0, which brought shutdown-on-sigterm and the manifest of the
  * append-only file. Every Valkey is newer. Runs the program as the server's user; one that

@@ -328,10 +328,50 @@ static void only_a_ready_standby_is_a_donor(void **state)
     assert_string_equal(fitness_choose_donor(&view, "a", "t"), "a");
 }
 
+static struct fitness_verdict with_version(size_t node, const char *version)
+{
+    struct health health = {.state =
+                                node == A ? HEALTH_PRIMARY : HEALTH_STREAMING,
+                            .promoted = node == A};
+    char text[HEALTH_TEXT_BYTES];
+
+    snprintf(health.version, sizeof health.version, "%s", version);
+    view.self = view.record.nodes[node].name;
+    const struct fitness_verdict verdict = fitness_judge(&view, &health);
+
+    health_print(&health, text);
+    health_parse(text, &view.health[node]);
+    return verdict;
+}
+
+static void a_newer_standby_comes_last_and_is_no_donor(void **state)
+{
+    (void)state;
+    given(SERVING "node b 2 member 1:10\nnode c 2 member 1:10\n");
+    with_version(A, "MariaDB 10.11.6");
+    /* The other standby's agent tells no version yet. */
+    assert_false(with_version(B, "MariaDB 11.8.3").is_newer);
+    assert_false(with_version(C, "MariaDB 10.11.9").is_newer);
+    assert_true(with_version(B, "MariaDB 11.8.3").is_newer);
+    /* A busy server keeps its version. */
+    assert_true(with_version(B, "").is_newer);
+    assert_false(with_version(B, "").withholds);
+    view.self = "c";
+    assert_string_equal(fitness_choose_donor(&view, "a", "t"), "a");
+    with_version(B, "MariaDB 10.11.14");
+    view.self = "c";
+    assert_string_equal(fitness_choose_donor(&view, "a", "t"), "b");
+    with_version(B, "MariaDB 11.8.3");
+    assert_false(with_version(C, "MariaDB 11.8.3").is_newer);
+    assert_false(with_version(B, "MariaDB 11.8.3").is_newer);
+    assert_false(with_version(A, "MariaDB 12.0.2").is_newer);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(read_back),
+        cmocka_unit_test(a_newer_standby_comes_last_and_is_no_donor),
         cmocka_unit_test(a_busy_primary_stays_unless_standbys_have_its_writes),
         cmocka_unit_test(only_a_ready_standby_is_a_donor),
         cmocka_unit_test(

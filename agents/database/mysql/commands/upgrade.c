@@ -1,0 +1,222 @@
+#include "agents/database/mysql/commands/upgrade.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agents/common/started.h"
+#include "agents/database/mysql/commands/reconfigure.h"
+#include "agents/database/mysql/commands/variable.h"
+#include "agents/database/mysql/server/accepted.h"
+#include "agents/database/mysql/server/config.h"
+#include "agents/database/mysql/server/login.h"
+#include "agents/database/mysql/server/option_files.h"
+#include "agents/database/mysql/server/param.h"
+#include "agents/database/mysql/server/paths.h"
+#include "agents/database/mysql/server/user.h"
+
+/* Connects to the running server, and from then on uses the program of the next start. */
+static int begin(const struct order_call *call,
+                 char running[SERVER_VERSION_BYTES],
+                 char installed[SERVER_VERSION_BYTES])
+{
+    struct mysql_session *session = call->context;
+    const int rc = mysql_session_connect(session);
+
+    if (rc != 0)
+        return rc;
+    started_use_next(call->ocf, MYSQL_BINARY);
+    mysql_conn_version(session->conn, running);
+    mysql_config_version(call->ocf, installed);
+    return *installed == '\0' &&
+           ORDER_TASK_FAIL("%s does not tell its version: install the server",
+                           mysql_config_binary(call->ocf));
+}
+
+/* mariadb-upgrade notes the version in one of two files. MySQL upgrades its tables while it starts. */
+static bool has_old_tables(const struct mysql_session *session,
+                           const char *running)
+{
+    static const char *const files[] = {"mariadb_upgrade_info",
+                                        "mysql_upgrade_info"};
+    char text[64], noted[SERVER_VERSION_BYTES];
+
+    for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
+        if (!mysql_paths_read(session->ocf, MYSQL_IN_DATA, files[i], text,
+                              sizeof text))
+            continue;
+        server_version_print("MariaDB", text, noted);
+        if (server_version_compare(noted, running) >= 0)
+            return false;
+    }
+    return mysql_conn_is_mariadb(session->conn);
+}
+
+static int tell_versions(const struct order_call *call)
+{
+    char running[SERVER_VERSION_BYTES], installed[SERVER_VERSION_BYTES];
+    const int rc = begin(call, running, installed);
+
+    if (rc == 0)
+        printf("running %s\ninstalled %s\nold_tables %d\n", running, installed,
+               has_old_tables(call->context, running));
+    return rc;
+}
+
+/* --- before the restart --- */
+
+/* MariaDB's programs are beside the server, or in the directory `bin` next to the server's. */
+static int find_upgrader(const struct ocf *ocf, char path[PATH_MAX])
+{
+    const char *server = mysql_config_binary(ocf),
+               *slash = strrchr(server, '/');
+
+    snprintf(path, PATH_MAX, "%.*s/../bin/mariadb-upgrade",
+             slash != NULL ? (int)(slash - server) : 0, server);
+    return access(path, X_OK) != 0 &&
+           ORDER_TASK_FAIL("%s is missing: install the package mariadb-server",
+                           path);
+}
+
+static int check_shutdown(struct mysql_session *session)
+{
+    if (!mysql_conn_exec(session->conn,
+                         "SELECT @@innodb_fast_shutdown AS mode"))
+        return mysql_session_fail(session, "cannot read the settings");
+    return mysql_conn_number(session->conn, "mode") > 1 &&
+           ORDER_TASK_FAIL(
+               "with innodb_fast_shutdown=%s, the new version would "
+               "have to recover the old one's log. First type: "
+               "hotwarm config %s set innodb_fast_shutdown=1",
+               mysql_conn_text(session->conn, "mode"),
+               ocf_instance(session->ocf));
+}
+
+/* A group such as [mariadb-10.11] may be meant for the old version alone, so this is no refusal. */
+static void warn_of_groups(const struct ocf *ocf, const char *running)
+{
+    const char *number = strchr(running, ' ') + 1;
+    char pattern[64 + SERVER_VERSION_BYTES], name[CONFIG_NAME_BYTES];
+    struct mysql_option_files files;
+    bool ends = false;
+
+    snprintf(pattern, sizeof pattern,
+             "\\[*( )@(mysqld|mariadb?(d))-%.*s*( )\\]*",
+             (int)(strrchr(running, '.') - number), number);
+    mysql_option_files_read(ocf, &files);
+    for (size_t i = 0; i < files.lines.count; i++) {
+        const char *line = files.lines.words[i];
+
+        mysql_variable_name_of(line, name);
+        if (*line == '[')
+            ends = config_task_matches(pattern, line);
+        else if (ends)
+            printf("warning %s no longer applies, because only the old series "
+                   "reads its group (%s). To keep it, move it to [mysqld] on "
+                   "all nodes first.\n",
+                   name, files.places.words[i]);
+    }
+    mysql_option_files_free(&files);
+}
+
+/* MySQL 8.4 has this plugin only if an option turns it on, and MySQL 9 has none. */
+static int check_accounts(struct mysql_session *session, const char *installed)
+{
+    const bool removed = server_version_compare(installed, "MySQL 8.4") > 0;
+    char value[MYSQL_PATH_BYTES];
+
+    if (server_version_compare(installed, "MySQL 8.4") < 0 ||
+        (!removed &&
+         mysql_paths_option(session->ocf, "(loose_)?mysql_native_password",
+                            value) &&
+         !config_task_matches("@(OFF|0|FALSE)", value)))
+        return 0;
+    if (!mysql_conn_exec(
+            session->conn,
+            "SELECT COUNT(*) AS total, MIN(CONCAT(QUOTE(user), '@', "
+            "QUOTE(host))) AS one FROM mysql.user WHERE account_locked = 'N' "
+            "AND plugin = 'mysql_native_password'"))
+        return mysql_session_fail(session, "cannot read the accounts");
+    return mysql_conn_number(session->conn, "total") > 0 &&
+           ORDER_TASK_FAIL(
+               "%s would lock out the %s accounts that use "
+               "mysql_native_password, such as %s. On the primary, give each "
+               "its password again with ALTER USER ... IDENTIFIED WITH "
+               "caching_sha2_password%s",
+               installed, mysql_conn_text(session->conn, "total"),
+               mysql_conn_text(session->conn, "one"),
+               removed ? ""
+                       : ", or add the line loose-mysql-native-password=ON to "
+                         "the configuration on all nodes");
+}
+
+static int check(const struct order_call *call)
+{
+    struct mysql_session *session = call->context;
+    char running[SERVER_VERSION_BYTES], installed[SERVER_VERSION_BYTES],
+        upgrader[PATH_MAX];
+    int rc = begin(call, running, installed);
+
+    if (rc == 0)
+        rc = mysql_reconfigure_try(session, mysql_option_files_main(call->ocf));
+    if (rc == 0 && server_version_compare(running, installed) != 0) {
+        warn_of_groups(call->ocf, running);
+        rc = check_shutdown(session);
+    }
+    if (rc != 0)
+        return rc;
+    return mysql_conn_is_mariadb(session->conn)
+               ? find_upgrader(call->ocf, upgrader)
+               : check_accounts(session, installed);
+}
+
+/* --- after the restart --- */
+
+/* The clients that mariadb-upgrade starts get their login from it. It writes nothing to the binary log, so on a
+ * primary its changes would count as an import (role/import.h). */
+static int upgrade_tables(struct mysql_session *session)
+{
+    const struct ocf *ocf = session->ocf;
+    char upgrader[PATH_MAX], login[MYSQL_PATH_BYTES];
+
+    if (mysql_conn_count(session->conn,
+                         "SELECT @@read_only NOT IN ('0', 'OFF')") != 1)
+        return ORDER_TASK_FAIL("its server has become the primary");
+    if (find_upgrader(ocf, upgrader) != 0)
+        return 1;
+    mysql_paths_file(ocf, MYSQL_IN_RUN, MYSQL_LOGIN_OPTIONS, login);
+    return ORDER_TASK_RUN(mysql_user_id(ocf), NULL, "hotwarm-mariadb-upgrade",
+                          upgrader, login, ocf_text(ocf, MYSQL_SOCKET));
+}
+
+/* A start that fails with the administrator's files falls back to the last ones that worked. */
+static int check_files(const struct ocf *ocf)
+{
+    struct buf why = {0};
+    const bool fails = mysql_accepted_is_in_use(ocf, &why);
+
+    if (fails)
+        config_task_fail("the server does not start with its settings: ",
+                         buf_text(&why));
+    buf_free(&why);
+    return fails;
+}
+
+static int finish(const struct order_call *call)
+{
+    char running[SERVER_VERSION_BYTES], installed[SERVER_VERSION_BYTES];
+    const int rc = begin(call, running, installed);
+
+    if (rc != 0)
+        return rc;
+    return check_files(call->ocf) != 0 ||
+           (has_old_tables(call->context, running) &&
+            upgrade_tables(call->context) != 0);
+}
+
+const struct order_task mysql_upgrade_tasks[] = {
+    {"server-versions", 0, tell_versions},
+    {"server-check", 0, check},
+    {"server-finish", 0, finish},
+    {0}};
