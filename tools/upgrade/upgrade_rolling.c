@@ -133,7 +133,22 @@ static int after_restart(void *context, const char *node)
                : code;
 }
 
-/* A primary with old tables has to move too, because they are upgraded only on a standby. */
+static bool replicates(const struct upgrade *upgrade, const char *node)
+{
+    struct group group;
+
+    group_read_now(&group, upgrade->order.call, upgrade->name, true);
+    const bool sound =
+        tree_get_flag(tree_find(group.tree, "members", "node", node), "sound");
+
+    group_free(&group);
+    return sound;
+}
+
+/*
+ * Tables are upgraded only on a standby that replicates. So a primary with old
+ * tables has to move too, and a standby that waits for a copy comes last.
+ */
 static int before_restart(void *context, const char *node, bool switches)
 {
     struct upgrade *upgrade = context;
@@ -143,7 +158,8 @@ static int before_restart(void *context, const char *node, bool switches)
         return RESTART_SKIP;
     if (switches || needs_restart(answer))
         return COMMAND_GOOD;
-    const int code = finish_node(upgrade, node);
+    const int code =
+        replicates(upgrade, node) ? finish_node(upgrade, node) : COMMAND_GOOD;
 
     return code == COMMAND_GOOD ? RESTART_SKIP : code;
 }
@@ -190,6 +206,8 @@ static int run_steps(struct upgrade *upgrade, bool asked)
                                                        .after = after_restart,
                                                        .context = upgrade,
                                                        .asks = !asked});
+    if (code == COMMAND_GOOD)
+        code = restart_await_all(order->call, order->resource);
     if (code == COMMAND_GOOD)
         code = UPGRADE_ON_ALL(upgrade, "server-versions");
     /* A node that has taken a copy meanwhile has no note of its tables' version. */
