@@ -420,8 +420,9 @@ bool program_set_score(const struct ocf *ocf, enum program_score score)
                                         [PROGRAM_READY] = "score ready\n",
                                         [PROGRAM_PREFERRED] =
                                             "score preferred\n",
-                                        [PROGRAM_LAST_RESORT] = "score last-resort\n",
-[PROGRAM_CLAIMED] = "score claimed\n"};
+                                        [PROGRAM_LAST_RESORT] =
+                                            "score last-resort\n",
+                                        [PROGRAM_CLAIMED] = "score claimed\n"};
     char text[ANSWER_MAX];
 
     return ask(ocf, lines[score], text);

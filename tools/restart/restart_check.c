@@ -45,11 +45,11 @@ bool restart_check_is_left_behind(const struct group *group,
            compare_with_primary(group, member) < 0;
 }
 
-static bool awaits_upgrade(const struct group *group, const json_t *member)
+bool restart_check_awaits_primary(const struct group *group,
+                                  const json_t *member)
 {
-    return restart_check_is_left_behind(group, member) ||
-           (rules_match(member, MEMBER_OTHER_SERIES) &&
-            compare_with_primary(group, member) > 0);
+    return rules_match(member, MEMBER_OTHER_SERIES) &&
+           compare_with_primary(group, member) > 0;
 }
 
 void restart_check_servers(const struct group *group, const struct call *call,
@@ -70,7 +70,8 @@ void restart_check_servers(const struct group *group, const struct call *call,
                                            tree_get_text(member, "node")))
             tree_copy(findings_add(result, SWITCHOVER_UNMANAGED, group->name),
                       member, "node");
-        else if (awaits_upgrade(group, member))
+        else if (restart_check_is_left_behind(group, member) ||
+                 restart_check_awaits_primary(group, member))
             left_behind += restart_check_is_left_behind(group, member);
         else if (diagnose_is_fault(member) ||
                  (runs && tree_has(member, "rule") &&

@@ -27,6 +27,10 @@ bool restart_check_has_delayed_spare(const struct group *group);
 bool restart_check_is_left_behind(const struct group *group,
                                   const json_t *member);
 
+/* Whether the member runs a newer series than the primary, and its copy waits for the primary's upgrade. */
+bool restart_check_awaits_primary(const struct group *group,
+                                  const json_t *member);
+
 /* Checks that all servers are managed and sound, and that one can be spared. A node on which the
  * database is not meant to run is no obstacle. Nor is one that is left behind, or one whose copy
  * waits for the upgrade of the primary. */

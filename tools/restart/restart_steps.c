@@ -76,7 +76,8 @@ int restart_steps_await(const struct restart *restart, const char *node)
         /* Without a plan, no further restart follows. Another standby may still await the same repair. */
         if (restart->planned == NULL)
             ignore_other_nodes(now, node);
-        if (!tree_get_flag(member, "sound") && !restart_check_is_refused(now))
+        if (!tree_get_flag(member, "sound") && !restart_check_is_refused(now) &&
+            !restart_check_awaits_primary(&group, member))
             findings_add_diagnosis(now, SEVERITY_ERROR, group.name, member);
         if (move_is_interrupted())
             code = report_failure(COMMAND_FAILED, "interrupted");

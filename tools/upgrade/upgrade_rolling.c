@@ -5,6 +5,7 @@
 #include "tools/commands/confirm.h"
 #include "tools/config/config_login.h"
 #include "tools/facts/database.h"
+#include "tools/facts/diagnose.h"
 #include "tools/facts/group.h"
 #include "tools/output/text.h"
 #include "tools/restart/restart.h"
@@ -123,16 +124,6 @@ static int finish_node(struct upgrade *upgrade, const char *node)
     return code;
 }
 
-static int after_restart(void *context, const char *node)
-{
-    struct upgrade *upgrade = context;
-    const int code = finish_node(upgrade, node);
-
-    return code == COMMAND_GOOD
-               ? config_login_check(&upgrade->order, node, NULL, NULL)
-               : code;
-}
-
 static bool replicates(const struct upgrade *upgrade, const char *node)
 {
     struct group group;
@@ -143,6 +134,20 @@ static bool replicates(const struct upgrade *upgrade, const char *node)
 
     group_free(&group);
     return sound;
+}
+
+static int after_restart(void *context, const char *node)
+{
+    struct upgrade *upgrade = context;
+
+    /* Only a standby that waits for a copy gets here without replicating. */
+    if (!replicates(upgrade, node))
+        return ON_NODE(upgrade, node, "server-versions");
+    const int code = finish_node(upgrade, node);
+
+    return code == COMMAND_GOOD
+               ? config_login_check(&upgrade->order, node, NULL, NULL)
+               : code;
 }
 
 /*
@@ -165,6 +170,24 @@ static int before_restart(void *context, const char *node, bool switches)
 }
 
 /*
+ * A standby that still runs the old series may never get its copy: MariaDB's
+ * would be opened by the installed series, and Redis' donor may be a newer
+ * standby. Without a sound standby, the upgrade could not go on afterwards.
+ */
+static bool needs_copy_of_new_series(const struct upgrade *upgrade,
+                                     const struct group *group,
+                                     const json_t *member)
+{
+    const json_t *answer =
+        upgrade_answer_of(upgrade, tree_get_text(member, "node"));
+
+    return (rules_match(member, MEMBER_OTHER_SERIES) ||
+            tree_is(member, "health", "copying")) &&
+           server_version_compare(running(answer), installed(answer)) != 0 &&
+           tree_get_number(group->tree, "sound_standbys") > 0;
+}
+
+/*
  * After a failover to a newer server, the older standbys may be unable to
  * follow. Their restart costs no redundancy, and no successor is needed for it.
  * With `restarts`, this restarts them. Returns an exit code.
@@ -179,7 +202,8 @@ static int find_left_behind(struct upgrade *upgrade, bool restarts, bool *found)
     TREE_EACH (member, group.tree, "members") {
         const char *node = tree_get_text(member, "node");
 
-        if (!restart_check_is_left_behind(&group, member))
+        if (!restart_check_is_left_behind(&group, member) &&
+            !needs_copy_of_new_series(upgrade, &group, member))
             continue;
         *found = true;
         if (restarts && code == COMMAND_GOOD &&
