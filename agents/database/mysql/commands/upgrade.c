@@ -79,6 +79,32 @@ static int find_upgrader(const struct ocf *ocf, char path[PATH_MAX])
                            path);
 }
 
+/* An older mariabackup may well work, so this is no refusal. If it is missing, the status says so. */
+static void warn_of_copier(const struct ocf *ocf, const char *installed)
+{
+    const char *const command[] = {
+        "/bin/sh", "-c", "exec mariabackup --no-defaults --version >&2", NULL};
+    const char *word = "MariaDB server ";
+    char version[SERVER_VERSION_BYTES];
+    struct launch launch;
+
+    if (launch_start_as(&launch, (char *const *)command, mysql_user_id(ocf),
+                        -1) != 0)
+        return;
+    launch.word = word;
+    launch_finish(&launch, ocf_now_ms() + MYSQL_CONFIG_ASK_MS);
+    const char *at = strstr(launch.line, word);
+
+    server_version_print("MariaDB", at != NULL ? at + strlen(word) : "",
+                         version);
+    if (server_version_compare(version, installed) != 0)
+        printf("warning mariabackup belongs to %s, so a full copy of %s may "
+               "fail. Install "
+               "the new mariadb-backup, or afterwards link the new mariabackup "
+               "and mbstream into /usr/local/bin.\n",
+               version, installed);
+}
+
 static int check_shutdown(struct mysql_session *session)
 {
     if (!mysql_conn_exec(session->conn,
@@ -166,9 +192,10 @@ static int check(const struct order_call *call)
     }
     if (rc != 0)
         return rc;
-    return mysql_conn_is_mariadb(session->conn)
-               ? find_upgrader(call->ocf, upgrader)
-               : check_accounts(session, installed);
+    if (!mysql_conn_is_mariadb(session->conn))
+        return check_accounts(session, installed);
+    warn_of_copier(call->ocf, installed);
+    return find_upgrader(call->ocf, upgrader);
 }
 
 /* --- after the restart --- */
