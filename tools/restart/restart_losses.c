@@ -1,4 +1,5 @@
 #include "tools/restart/restart_losses.h"
+#include "agents/database/rules/server_version.h"
 
 #include <fnmatch.h>
 #include <inttypes.h>
@@ -37,14 +38,17 @@ static bool is_listed(const char *list, const char *name)
 }
 
 /* Such as values of ALTER SYSTEM. A pending setting is about to change, and so is a server's version.
- * Redis' accounts are no setting. */
+ * Redis' accounts are no setting, and another series has other defaults. */
 static void list_differing(const struct group *group, const char *named,
                            struct buf *names)
 {
     const json_t *successor = restart_check_choose_successor(group);
     json_t *found = json_object();
 
-    reports_add_differences(group, found);
+    if (server_version_compare(
+            tree_get_text(successor, "server_version"),
+            tree_get_text(group->primary, "server_version")) == 0)
+        reports_add_differences(group, found);
     TREE_EACH (setting, found, "differences") {
         const char *name = tree_get_text(setting, "name");
         const json_t *ours = tree_find(setting, "values", "node",

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "agents/database/rules/precondition.h"
 #include "tools/commands/confirm.h"
 #include "tools/config/config_login.h"
 #include "tools/facts/database.h"
@@ -70,6 +71,33 @@ static int check_versions(struct upgrade *upgrade)
     }
     tree_string(upgrade->result, "server_version", installed(first));
     return COMMAND_GOOD;
+}
+
+/*
+ * Refuses if standbys wait for a copy of the new series, and none is left that
+ * could take over. No rolling restart leads out of that.
+ */
+static int check_successor(const struct upgrade *upgrade)
+{
+    bool waits = false;
+    struct group group;
+
+    group_read_now(&group, upgrade->order.call, upgrade->name, true);
+    TREE_EACH (member, group.tree, "members")
+        waits |= rules_match(member, MEMBER_OTHER_SERIES) &&
+                 !restart_check_is_left_behind(&group, member);
+    const bool stuck =
+        waits && tree_get_number(group.tree, "sound_standbys") == 0;
+
+    group_free(&group);
+    return stuck ? UPGRADE_REFUSE(
+                       "no standby can take over, and none gets a copy before "
+                       "the primary has the new version. That cannot be taken "
+                       "back, and writes stop until it has restarted. Type pcs "
+                       "resource restart %s, and when the standbys are ready, "
+                       "this command again",
+                       tree_get_text(upgrade->order.resource, "top"))
+                 : COMMAND_GOOD;
 }
 
 /* Returns whether a step cannot be taken back. */
@@ -150,6 +178,25 @@ static int after_restart(void *context, const char *node)
                : code;
 }
 
+/* The standbys' warnings name the defaults that the application will notice. */
+static void say_new_defaults(struct upgrade *upgrade)
+{
+    const char *code = precondition_rows[PRECONDITION_MYSQL_SETTINGS].code;
+    struct group group;
+
+    group_read_now(&group, upgrade->order.call, upgrade->name, true);
+    TREE_EACH (member, group.tree, "members") {
+        TREE_EACH (defect, member, "defects") {
+            if (tree_is(defect, "code", code))
+                upgrade_say(upgrade,
+                            "The new version has another setting: %s. To keep "
+                            "the old value, use hotwarm config afterwards.",
+                            tree_get_text(defect, "text"));
+        }
+    }
+    group_free(&group);
+}
+
 /*
  * Tables are upgraded only on a standby that replicates. So a primary with old
  * tables has to move too, and a standby that waits for a copy comes last.
@@ -161,6 +208,8 @@ static int before_restart(void *context, const char *node, bool switches)
 
     if (answer == NULL || is_done(answer))
         return RESTART_SKIP;
+    if (switches)
+        say_new_defaults(upgrade);
     if (switches || needs_restart(answer))
         return COMMAND_GOOD;
     const int code =
@@ -274,6 +323,8 @@ int upgrade_rolling(struct upgrade *upgrade)
         return conclude(upgrade, "already run the installed version,");
     if ((code = UPGRADE_ON_ALL(upgrade, "server-check")) != COMMAND_GOOD)
         return code == COMMAND_FAILED ? COMMAND_UNSAFE : code;
+    if ((code = check_successor(upgrade)) != COMMAND_GOOD)
+        return code;
     find_left_behind(upgrade, false, &left_behind);
     if (!left_behind && (code = restart_in_turn(order->call, order->resource,
                                                 NULL)) != COMMAND_GOOD)

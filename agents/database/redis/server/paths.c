@@ -93,8 +93,10 @@ void redis_paths_version(const struct ocf *ocf,
     const char *number = strstr(launch.line, " v=");
 
     if (number != NULL)
-        server_version_print(strstr(launch.line, "Redis") != NULL ? "Redis"
-                                                                  : "Valkey",
+        server_version_print(strstr(launch.line, "Valkey") == NULL &&
+                                     strncmp(launch.line, "Server", 6) != 0
+                                 ? "Redis"
+                                 : "Valkey",
                              number + strlen(" v="), version);
 }
 
