@@ -49,6 +49,9 @@ static size_t open_length(const char *line)
             return at + len;
         if (matches("://*([!/@: ]):*@*", rest))
             return at + len + strcspn(rest + 1, ":") + 1;
+        if (matches("@(-*([a-z])u|--user)", word) &&
+            matches("+([ =])+([! :,])[:,][! ]*", rest))
+            return at + len + strcspn(rest, ":,");
         if (account && len > 0 &&
             matches("*([! \t])+([ \t])?([\"'])[<>#!]*", rest))
             return at + len + strcspn(rest, " \t");

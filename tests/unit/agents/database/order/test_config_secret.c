@@ -30,6 +30,9 @@ static void a_secret_within_a_value_is_cut_off(void **state)
                  "app.link = 'host=a password (hidden)");
     assert_shown("app.url = 'https://me:x@host/'",
                  "app.url = 'https://me (hidden)");
+    assert_shown("curl -fsu me:x -T %p", "curl -fsu me (hidden)");
+    assert_shown("curl --user 'me:x' -T %p", "curl --user 'me (hidden)");
+    assert_shown("lftp -u me,x host", "lftp -u me (hidden)");
     assert_shown("app.odbc = 'UID=a;PWD=x'", "app.odbc = 'UID=a;PWD (hidden)");
     assert_shown("user app on >x ~* +@all", "user app on (hidden)");
     assert_shown("user app on \">x y\"", "user app on (hidden)");
@@ -48,6 +51,7 @@ static void other_lines_stay(void **state)
         "ssl_key = /etc/ssl/server.key # renewed",
         "password_encryption = md5",
         "archive_command = 'pgbackrest --pg1-path=\"$PWD\" archive-push %p'",
+        "archive_command = 'sudo -u backup rsync -u %p vault:wal/'",
         "host all all 10.0.0.0/8 password",
         "app.url = 'https://host:8443/path'"};
 
