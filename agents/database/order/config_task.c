@@ -247,23 +247,41 @@ static bool is_same_rule(const char *one, const char *other)
     }
 }
 
+/* A line that ends with a backslash continues on the next. Returns the index after the rule at `from`. */
+static size_t join_rule(const struct argv *lines, size_t from, struct buf *rule)
+{
+    for (bool continues = true; continues && from < lines->count; from++) {
+        const char *line = lines->words[from];
+        int len = (int)strcspn(line, "\r");
+
+        continues = len > 0 && line[len - 1] == '\\';
+        buf_printf(rule, "%.*s", len - continues, line);
+    }
+    return from;
+}
+
 static void edit_rule(struct job *job, const struct argv *lines,
                       const char *rule)
 {
     bool first = strcmp(job->verb, "add-first") == 0,
          last = strcmp(job->verb, "add") == 0;
 
-    for (size_t i = 0; i < lines->count; i++) {
-        const char *line = lines->words[i] + strspn(lines->words[i], " \t");
+    for (size_t i = 0; i < lines->count;) {
+        struct buf joined = {0};
+        const size_t end = join_rule(lines, i, &joined);
+        const char *line = buf_text(&joined) + strspn(buf_text(&joined), " \t");
         const bool same = is_same_rule(line, rule + strspn(rule, " \t"));
 
         if (first && strchr("#\r", *line) == NULL) {
             buf_printf(&job->edited, "%s\n", rule);
             first = false;
         }
-        if (!same || last)
-            buf_printf(&job->edited, "%s\n", lines->words[i]);
+        for (; i < end; i++) {
+            if (!same || last)
+                buf_printf(&job->edited, "%s\n", lines->words[i]);
+        }
         last &= !same;
+        buf_free(&joined);
     }
     if (first || last)
         buf_printf(&job->edited, "%s\n", rule);
