@@ -100,6 +100,10 @@ void inspection_trait(struct inspection *inspection, enum precondition row,
 void inspection_certificate(struct inspection *inspection, const char *path,
                             uid_t uid);
 
+/* Adds a sentence if that file's certificate is not valid now. A relative name is in `directory`. */
+void inspection_certificate_warn(const char *directory, const char *name,
+                                 uid_t uid, struct buf *warning);
+
 /* When PRECONDITION_CONNECTIONS is due. `most`: how many an application may have; 0: not known. */
 void inspection_connections(struct inspection *inspection, uint64_t used,
                             uint64_t most);

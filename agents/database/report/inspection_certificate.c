@@ -34,6 +34,7 @@ static const struct library_function functions[] = {
     FUNCTIONS(LIBRARY_FUNCTION){0}};
 
 enum { NOTICE_S = 14 * 24 * 3600, SNAKEOIL_DAYS = 3650, DATE_BYTES = 32 };
+enum { WHY_BYTES = 256 };
 
 static FILE *open_file(const char *path, uid_t uid)
 {
@@ -61,23 +62,29 @@ static time_t seconds_until(const ASN1_TIME *when, char date[DATE_BYTES])
     return timegm(&parts) - time(NULL);
 }
 
+/* The words before `date` that say why the certificate is not valid now, or NULL. */
+static const char *find_lapse(const X509 *certificate, char date[DATE_BYTES])
+{
+    if (seconds_until(library.X509_get0_notAfter(certificate), date) < 0)
+        return "expired on";
+    return seconds_until(library.X509_get0_notBefore(certificate), date) > 0
+               ? "is not valid before"
+               : NULL;
+}
+
 static void check_dates(struct inspection *inspection, const char *path,
                         const X509 *certificate)
 {
     char date[DATE_BYTES];
-    const time_t left =
-        seconds_until(library.X509_get0_notAfter(certificate), date);
+    const char *lapse = find_lapse(certificate, date);
 
-    if (left < 0)
+    if (lapse != NULL)
         inspection_fail(inspection, PRECONDITION_CERTIFICATE_EXPIRED,
-                        "the certificate %s expired on %s", path, date);
-    else if (left < NOTICE_S)
+                        "the certificate %s %s %s", path, lapse, date);
+    else if (seconds_until(library.X509_get0_notAfter(certificate), date) <
+             NOTICE_S)
         inspection_fail(inspection, PRECONDITION_CERTIFICATE,
                         "the certificate %s expires on %s", path, date);
-    if (seconds_until(library.X509_get0_notBefore(certificate), date) > 0)
-        inspection_fail(inspection, PRECONDITION_CERTIFICATE_EXPIRED,
-                        "the certificate %s is not valid before %s", path,
-                        date);
 }
 
 /*
@@ -138,14 +145,50 @@ static void note_issuer(struct inspection *inspection, X509 *certificate)
                          "a certificate from \"%s\"", name);
 }
 
+/* Closes the file. Without the library, it returns NULL and sets `why`. */
+static X509 *read_first(FILE *file, char why[WHY_BYTES])
+{
+    X509 *certificate = NULL;
+
+    if (library.handle == NULL)
+        library.handle = library_open(LIBRARY_CRYPTO, "libssl3 or openssl-libs",
+                                      functions, why, WHY_BYTES);
+    if (library.handle != NULL)
+        certificate = library.PEM_read_X509(file, NULL, NULL, (char[]){""});
+    fclose(file);
+    return certificate;
+}
+
+void inspection_certificate_warn(const char *directory, const char *name,
+                                 uid_t uid, struct buf *warning)
+{
+    char why[WHY_BYTES], date[DATE_BYTES];
+    struct buf path = {0};
+
+    buf_printf(&path, "%s/%s", directory, name);
+    FILE *file = open_file(*name == '/' ? name : buf_text(&path), uid);
+    X509 *certificate = file != NULL ? read_first(file, why) : NULL;
+
+    buf_free(&path);
+    if (certificate == NULL)
+        return;
+    const char *lapse = find_lapse(certificate, date);
+
+    if (lapse != NULL)
+        buf_printf(warning,
+                   "The certificate %s %s %s, so clients that verify it "
+                   "cannot connect.",
+                   name, lapse, date);
+    library.X509_free(certificate);
+}
+
 /* Only the first certificate counts: a chain or bundle may hold expired ones that nobody needs. A
  * file that cannot be read is a defect of the configuration, and the server keeps its issuer. */
 void inspection_certificate(struct inspection *inspection, const char *path,
                             uid_t uid)
 {
     FILE *file = *path != '\0' ? open_file(path, uid) : NULL;
-    X509 *certificate = NULL;
-    char why[256];
+    char why[WHY_BYTES];
 
     inspection_checked(inspection, PRECONDITION_CERTIFICATE);
     inspection_checked(inspection, PRECONDITION_CERTIFICATE_EXPIRED);
@@ -153,18 +196,14 @@ void inspection_certificate(struct inspection *inspection, const char *path,
         inspection_checked(inspection, PRECONDITION_ISSUER);
     if (file == NULL)
         return;
-    if (library.handle == NULL)
-        library.handle = library_open(LIBRARY_CRYPTO, "libssl3 or openssl-libs",
-                                      functions, why, sizeof why);
+    X509 *certificate = read_first(file, why);
+
     if (library.handle == NULL)
         inspection_fail(inspection, PRECONDITION_CERTIFICATE,
                         "%s cannot be checked: %s", path, why);
-    else
-        certificate = library.PEM_read_X509(file, NULL, NULL, (char[]){""});
     if (certificate != NULL) {
         check_dates(inspection, path, certificate);
         note_issuer(inspection, certificate);
         library.X509_free(certificate);
     }
-    fclose(file);
 }

@@ -14,6 +14,7 @@
 #include "agents/database/mysql/server/param.h"
 #include "agents/database/mysql/server/paths.h"
 #include "agents/database/mysql/server/user.h"
+#include "agents/database/report/inspection.h"
 
 /* Besides those of overrides.h. */
 static const char AGENTS[] =
@@ -251,6 +252,10 @@ static void judge_value(const struct mysql_session *session,
         *value != '\0')
         need_file(session->ocf, mysql_paths_datadir(session->ocf), value,
                   &setting->refusal);
+    if (strcmp(name, "ssl_cert") == 0)
+        inspection_certificate_warn(mysql_paths_datadir(session->ocf), value,
+                                    mysql_user_id(session->ocf),
+                                    &setting->warning);
     if (!config_task_matches("plugin_load*", name) ||
         !mysql_conn_exec(session->conn, "SELECT @@plugin_dir AS dir"))
         return;

@@ -8,6 +8,7 @@
 #include "agents/database/pgsql/server/param.h"
 #include "agents/database/pgsql/server/pgbouncer.h"
 #include "agents/database/pgsql/server/standby_settings.h"
+#include "agents/database/report/inspection.h"
 
 enum { ARCHIVE_MS = 30000 };
 
@@ -148,6 +149,9 @@ static int look(void *context, struct config_setting *setting)
                    strstr(value, "pgbackrest") == NULL))
         buf_printf(&setting->notes,
                    "note\tWithout the present %s, backups will fail.\n", name);
+    if (strcmp(name, "ssl_cert_file") == 0 && value != NULL)
+        inspection_certificate_warn(session->paths.data, value,
+                                    session->paths.dir.uid, &setting->warning);
     setting->restarts = pgsql_conn_number(conn, "restarts") == 1 || commits;
     setting->pending = pgsql_conn_number(conn, "pending_restart") == 1;
     if (pgsql_conn_number(conn, "passed") == 1 ||

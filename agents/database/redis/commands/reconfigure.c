@@ -9,6 +9,7 @@
 #include "agents/database/redis/server/param.h"
 #include "agents/database/redis/server/paths.h"
 #include "agents/database/redis/session.h"
+#include "agents/database/report/inspection.h"
 #include "agents/database/report/settings.h"
 #include "agents/database/runtime/run_dir.h"
 
@@ -186,6 +187,9 @@ static void warn(const struct redis_session *redis,
         config_task_matches("?(yes)", value))
         buf_printf(&setting->warning,
                    "tls-auth-clients locks out clients without a certificate.");
+    if (config_task_matches("tls-?(client-)cert-file", name))
+        inspection_certificate_warn(redis->config.values[REDIS_SET_DIR], value,
+                                    redis->config.uid, &setting->warning);
     if (strcmp(name, "requirepass") == 0)
         buf_printf(&setting->warning,
                    *value != '\0'
