@@ -322,4 +322,10 @@ void mysql_effects_judge(const struct mysql_session *session,
         refuse_persisted(setting);
     else if (setting->value != NULL)
         judge_value(session, setting);
+    else if (config_task_matches("plugin_load?(_add)", setting->name))
+        buf_printf(&setting->warning,
+                   "The plugins of these lines no longer load, unless they "
+                   "were installed with SQL. That locks out their accounts, "
+                   "and makes their tables, or those that they encrypt, "
+                   "unreadable.");
 }
