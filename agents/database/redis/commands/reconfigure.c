@@ -36,6 +36,7 @@ static const char *const old_names[][2] = {
     {"lua-time-limit", "busy-reply-threshold"}};
 
 enum { SPARE_CLIENTS = 8, OLD_NAMES = sizeof old_names / sizeof old_names[0] };
+enum { DEFAULT_TIMEOUT_S = 60, DEFAULT_PING_S = 10 };
 
 static bool respell(const char *name, const char *from, const char *to,
                     char other[CONFIG_NAME_BYTES])
@@ -311,6 +312,41 @@ static int check_data_fit(const struct redis_session *redis, const char *path)
                            (uintmax_t)(needed >> 20) + 1);
 }
 
+static uintmax_t read_number(const char *path, uid_t uid, const char *name,
+                             uintmax_t fallback)
+{
+    struct reading reading = {.name = name};
+    char why[REDIS_CONFIG_WHY_BYTES];
+
+    redis_config_each(path, uid, read_directive, &reading, why);
+    const uintmax_t number = reading.value.len > 0
+                                 ? strtoull(buf_text(&reading.value), NULL, 10)
+                                 : fallback;
+
+    buf_free(&reading.value);
+    return number;
+}
+
+/* Whether an idle replication link times out before the primary's next ping. */
+static bool drops_idle_links(const char *path, uid_t uid)
+{
+    return read_number(path, uid, "repl-timeout", DEFAULT_TIMEOUT_S) <=
+           read_number(path, uid, "repl-ping-replica-period", DEFAULT_PING_S);
+}
+
+static int check_timeout(const struct redis_session *redis, const char *path)
+{
+    const uid_t uid = redis->config.uid;
+
+    return drops_idle_links(path, uid) &&
+           !drops_idle_links(redis_paths_config(redis->ocf), uid) &&
+           ORDER_TASK_FAIL("the standbys would lose their link whenever nobody "
+                           "writes: set repl-timeout above "
+                           "repl-ping-replica-period, which would be %ju",
+                           read_number(path, uid, "repl-ping-replica-period",
+                                       DEFAULT_PING_S));
+}
+
 static int try_file(void *context, const char *path, const char *const *words)
 {
     const struct redis_session *redis = context;
@@ -320,7 +356,8 @@ static int try_file(void *context, const char *path, const char *const *words)
     if (!redis_accepted_try(redis->ocf, path, redis->database->deadline_ms,
                             fault))
         return config_task_fail(NO_START, fault);
-    return redis->conn != NULL ? check_data_fit(redis, path) : 0;
+    return redis->conn != NULL && (check_timeout(redis, path) != 0 ||
+                                   check_data_fit(redis, path) != 0);
 }
 
 static int foresee(void *context, const char *path, const struct argv *names,
