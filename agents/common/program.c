@@ -416,13 +416,12 @@ int program_set_role(const struct ocf *ocf, bool promoted, const char *token)
 
 bool program_set_score(const struct ocf *ocf, enum program_score score)
 {
-    static const char *const lines[] = {[PROGRAM_NEVER] = "score never\n",
-                                        [PROGRAM_READY] = "score ready\n",
-                                        [PROGRAM_PREFERRED] =
-                                            "score preferred\n",
-                                        [PROGRAM_LAST_RESORT] =
-                                            "score last-resort\n",
-                                        [PROGRAM_CLAIMED] = "score claimed\n"};
+    static const char *const lines[] = {
+        [PROGRAM_NEVER] = "score never\n",
+        [PROGRAM_READY] = "score ready\n",
+        [PROGRAM_PREFERRED] = "score preferred\n",
+        [PROGRAM_LAST_RESORT] = "score last-resort\n",
+        [PROGRAM_CLAIMED] = "score claimed\n"};
     char text[ANSWER_MAX];
 
     return ask(ocf, lines[score], text);

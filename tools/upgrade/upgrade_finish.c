@@ -24,6 +24,31 @@ static int check_pending(const struct upgrade *upgrade, const char *name,
     return COMMAND_GOOD;
 }
 
+/* The question may have waited for hours, and its notes invite moving files. What they did not name must stay. */
+static int check_again(struct upgrade *upgrade)
+{
+    const struct order *order = &upgrade->order;
+    const size_t notes = tree_size(upgrade->result, "notes");
+    json_t *cluster = cluster_read();
+    const json_t *now = cluster_resource(cluster, upgrade->name);
+    const bool same =
+        strcmp(cluster_parameter(now, "pgctl"),
+               cluster_parameter(order->resource, "pgctl")) == 0 &&
+        strcmp(cluster_parameter(now, "config"),
+               cluster_parameter(order->resource, "config")) == 0;
+
+    json_decref(cluster);
+    if (upgrade_verify_step(upgrade, "discard") != COMMAND_GOOD)
+        return COMMAND_UNSAFE;
+    upgrade_say_warnings(upgrade);
+    if (same && tree_size(upgrade->result, "notes") == notes)
+        return COMMAND_GOOD;
+    tree_string(upgrade->result, "verdict", "refused");
+    return UPGRADE_REFUSE(
+        "files or parameters have changed since the question, "
+        "so nothing was deleted: repeat the command");
+}
+
 int upgrade_finish(struct upgrade *upgrade)
 {
     int code = upgrade_verify_all(upgrade, false);
@@ -45,9 +70,8 @@ int upgrade_finish(struct upgrade *upgrade)
     upgrade_say_warnings(upgrade);
     if (upgrade->other == 0)
         upgrade_say(upgrade, "There is nothing to delete.");
-    /* The question may have waited for hours, and its notes invite moving files. */
     if (!upgrade_commence(upgrade, upgrade->other > 0, &code) ||
-        (code = upgrade_verify_step(upgrade, "discard")) != COMMAND_GOOD ||
+        (code = check_again(upgrade)) != COMMAND_GOOD ||
         (code = UPGRADE_ON_ALL(upgrade, "upgrade-discard")) != COMMAND_GOOD)
         return code;
     upgrade_say_warnings(upgrade);

@@ -11,6 +11,7 @@
 #include "tools/output/text.h"
 #include "tools/restart/restart.h"
 #include "tools/restart/restart_check.h"
+#include "tools/upgrade/upgrade_verify.h"
 
 #define ON_NODE(upgrade, node, task)                                           \
     upgrade_perform(upgrade, node, (const char *const[]){task, NULL})
@@ -74,22 +75,28 @@ static int check_versions(struct upgrade *upgrade)
 }
 
 /*
- * Refuses if standbys wait for a copy of the new series, and none is left that
- * could take over. No rolling restart leads out of that.
+ * A standby may wait for a copy of the new series, which it gets only after the
+ * switchover. So it is no spare, and if all wait, no rolling restart helps.
  */
-static int check_successor(const struct upgrade *upgrade)
+static int check_waiting(const struct upgrade *upgrade)
 {
-    bool waits = false;
+    size_t waiting = 0, standbys = 0;
     struct group group;
 
     group_read_now(&group, upgrade->order.call, upgrade->name, true);
-    TREE_EACH (member, group.tree, "members")
-        waits |= rules_match(member, MEMBER_OTHER_SERIES) &&
-                 !restart_check_is_left_behind(&group, member);
-    const bool stuck =
-        waits && tree_get_number(group.tree, "sound_standbys") == 0;
+    TREE_EACH (member, group.tree, "members") {
+        standbys += member != group.primary && tree_has(member, "health");
+        waiting += rules_match(member, MEMBER_OTHER_SERIES) &&
+                   !restart_check_is_left_behind(&group, member);
+    }
+    const bool stuck = waiting > 0 && waiting == standbys;
 
     group_free(&group);
+    if (waiting > 0 && !stuck && upgrade->given[UPGRADE_OPTION_ALONE] == NULL &&
+        standbys - waiting <= cluster_standbys_wanted(upgrade->order.resource))
+        return UPGRADE_REFUSE(
+            "a standby waits for a copy, so too few remain while another one "
+            "restarts. To accept that, add --without-redundancy");
     return stuck ? UPGRADE_REFUSE(
                        "no standby can take over, and none gets a copy before "
                        "the primary has the new version. That cannot be taken "
@@ -288,17 +295,24 @@ static int run_steps(struct upgrade *upgrade, bool asked)
         if (code == COMMAND_GOOD && !is_done(answer))
             code = finish_node(upgrade, tree_get_text(answer, "node"));
     }
-    return code == COMMAND_GOOD
-               ? config_login_check(order, buf_text(&upgrade->nodes), NULL,
-                                    upgrade->result)
-               : code;
+    return code;
 }
 
 static int conclude(struct upgrade *upgrade, const char *how)
 {
-    const int code =
-        restart_await_all(upgrade->order.call, upgrade->order.resource);
+    int code = restart_await_all(upgrade->order.call, upgrade->order.resource);
 
+    /* The login is demanded even if it failed before, or a repetition would be done. */
+    TREE_EACH (answer, upgrade->answers, "nodes") {
+        const char *node = tree_get_text(answer, "node"),
+                   *why = code == COMMAND_GOOD
+                              ? upgrade_verify_login(&upgrade->order, node)
+                              : NULL;
+
+        if (why != NULL)
+            code = report_failure(COMMAND_FAILED,
+                                  "%s: a new client is refused: %s", node, why);
+    }
     tree_string(upgrade->result, "verdict",
                 code == COMMAND_GOOD ? "done" : "failed");
     if (code == COMMAND_GOOD)
@@ -323,7 +337,7 @@ int upgrade_rolling(struct upgrade *upgrade)
         return conclude(upgrade, "already run the installed version,");
     if ((code = UPGRADE_ON_ALL(upgrade, "server-check")) != COMMAND_GOOD)
         return code == COMMAND_FAILED ? COMMAND_UNSAFE : code;
-    if ((code = check_successor(upgrade)) != COMMAND_GOOD)
+    if ((code = check_waiting(upgrade)) != COMMAND_GOOD)
         return code;
     find_left_behind(upgrade, false, &left_behind);
     if (!left_behind && (code = restart_in_turn(order->call, order->resource,
@@ -337,7 +351,7 @@ int upgrade_rolling(struct upgrade *upgrade)
     if (asks && !confirm_name(order->call, "resource", upgrade->name))
         return COMMAND_FAILED;
     tree_string(upgrade->result, "verdict", "failed");
-    if ((code = run_steps(upgrade, asks)) == COMMAND_GOOD)
+    if ((code = run_steps(upgrade, asks && !left_behind)) == COMMAND_GOOD)
         return conclude(upgrade, "run");
     return report_failure(
         code,

@@ -113,7 +113,7 @@ int upgrade_verify_standbys(struct upgrade *upgrade, bool copies)
 
 /* The login of tools/config/config_login.h. It is demanded even if it has failed before: otherwise a
  * repeated command would be done, and --finish would delete the way back. NULL: it works. */
-static const char *try_login(struct order *order, const char *node)
+const char *upgrade_verify_login(struct order *order, const char *node)
 {
     if (ORDER_TASK(order, node, "config-login", "", "settings") != COMMAND_GOOD)
         return order->answers[0].text;
@@ -144,7 +144,7 @@ bool upgrade_verify_node(struct upgrade *upgrade, const char *node)
     } else {
         upgrade_say_warnings(upgrade);
         what = "a new client is refused: ";
-        why = try_login(order, node);
+        why = upgrade_verify_login(order, node);
     }
     order->quiet = false;
     if (why != NULL)

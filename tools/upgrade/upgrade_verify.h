@@ -8,6 +8,9 @@
  * and the time counts from the last. */
 int upgrade_verify_standbys(struct upgrade *upgrade, bool copies);
 
+/* Why a new client cannot log in to that node over TCP, until the next task. NULL: it can. */
+const char *upgrade_verify_login(struct order *order, const char *node);
+
 /* False, with an error: a database does not open there, the primary takes no writes, or a client is refused. */
 bool upgrade_verify_node(struct upgrade *upgrade, const char *node);
 
