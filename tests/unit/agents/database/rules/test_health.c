@@ -347,7 +347,7 @@ static struct fitness_verdict with_version(size_t node, const char *version)
 static void a_newer_standby_comes_last_and_is_no_donor(void **state)
 {
     (void)state;
-    given(SERVING "node b 2 member 1:10\nnode c 2 member 1:10\n");
+    given(SERVING "node b 2 member 1:20\nnode c 2 member 1:10\n");
     with_version(A, "MariaDB 10.11.6");
     /* The other standby's agent tells no version yet. */
     assert_false(with_version(B, "MariaDB 11.8.3").is_newer);
