@@ -414,7 +414,8 @@ static void warn_of_replicas(struct pgsql_session *session)
             pgsql_session_node_senders(session)) &&
         *pgsql_conn_text(session->conn, "names") != '\0')
         printf("warning These replicas of %s are outside the cluster, and "
-               "cannot follow the new version. Make each anew: %s.\n",
+               "cannot follow the new version. Rebuild each from a new base "
+               "backup: %s.\n",
                session->database->self,
                pgsql_conn_text(session->conn, "names"));
     fflush(stdout);
