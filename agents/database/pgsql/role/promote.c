@@ -19,6 +19,7 @@
 #include "agents/database/pgsql/server/site.h"
 #include "agents/database/pgsql/server/versions.h"
 #include "agents/database/pgsql/start.h"
+#include "lib/buf.h"
 
 enum { STANDBY_MS = 400, STANDBY_PAUSE_MS = 25, PAUSE_MS = 5 };
 enum { ROLE_LOCK_MS = 1000 };
@@ -38,6 +39,18 @@ int pgsql_promote_take_over(void *context, const char *node)
                                                      : rc;
 }
 
+/* A restore_command that reads the pg_wal of these data. In such a command, %% stands for a percent sign. */
+static void print_copy_command(struct buf *command, const char *data)
+{
+    struct buf path = {0};
+
+    for (; *data != '\0'; data++)
+        buf_printf(&path, "%s%c", *data == '%' ? "%" : "", *data);
+    pgsql_script_quote(command, "cp ", buf_text(&path));
+    buf_printf(command, "/pg_wal/%%f %%p");
+    buf_free(&path);
+}
+
 /* Makes the promotion skip the timelines that the archive has. If that cannot be read, the other version
  * of an upgrade tells which ones it has put there. */
 static bool reserve_timelines(struct pgsql_session *session,
@@ -45,18 +58,20 @@ static bool reserve_timelines(struct pgsql_session *session,
 {
     const char *restore = ocf_text(session->ocf, PGSQL_RESTORE);
     struct pgsql_versions versions;
-    char copy[PGSQL_PATHS_BYTES + 32];
+    struct buf copy = {0};
 
     if (*restore == '\0' && pgsql_versions_read(session->ocf, &versions) &&
         versions.other.number[0] != '\0') {
-        snprintf(copy, sizeof copy, "cp %s/pg_wal/%%f %%p",
-                 versions.other.data);
-        restore = copy;
+        print_copy_command(&copy, versions.other.data);
+        restore = buf_text(&copy);
     }
-    return *restore == '\0' ||
-           PGSQL_SCRIPT(&session->paths, "reserve", session->paths.data,
-                        timeline, restore,
-                        PGSQL_SCRIPT_ARCHIVE_S) == OCF_SUCCESS;
+    const bool reserved =
+        *restore == '\0' ||
+        PGSQL_SCRIPT(&session->paths, "reserve", session->paths.data, timeline,
+                     restore, PGSQL_SCRIPT_ARCHIVE_S) == OCF_SUCCESS;
+
+    buf_free(&copy);
+    return reserved;
 }
 
 /* Labels the next timeline with the term: position.h. */
