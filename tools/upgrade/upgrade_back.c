@@ -89,6 +89,7 @@ int upgrade_back(struct upgrade *upgrade)
         " on %s, without unlogged rows. It has no redundancy until another "
         "node has a copy.",
         upgrade->name, upgrade->other, node);
+    upgrade_say_warnings(upgrade);
     json_t *present = json_object();
     struct buf names = {0};
 
@@ -103,9 +104,8 @@ int upgrade_back(struct upgrade *upgrade)
                 "These replication slots are lost, so their consumers must "
                 "resynchronize: %s.",
                 buf_text(&names));
-        /* The question may have waited for hours. */
         if (upgrade_commence(upgrade, true, &code) &&
-            (code = upgrade_verify_step(upgrade, "return")) == COMMAND_GOOD)
+            (code = upgrade_verify_again(upgrade, "return")) == COMMAND_GOOD)
             code = return_to(upgrade, source, present);
     }
     buf_free(&names);

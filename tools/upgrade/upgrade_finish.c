@@ -28,7 +28,6 @@ static int check_pending(const struct upgrade *upgrade, const char *name,
 static int check_again(struct upgrade *upgrade)
 {
     const struct order *order = &upgrade->order;
-    const size_t notes = tree_size(upgrade->result, "notes");
     json_t *cluster = cluster_read();
     const json_t *now = cluster_resource(cluster, upgrade->name);
     const bool same =
@@ -38,15 +37,11 @@ static int check_again(struct upgrade *upgrade)
                cluster_parameter(order->resource, "config")) == 0;
 
     json_decref(cluster);
-    if (upgrade_verify_step(upgrade, "discard") != COMMAND_GOOD)
-        return COMMAND_UNSAFE;
-    upgrade_say_warnings(upgrade);
-    if (same && tree_size(upgrade->result, "notes") == notes)
-        return COMMAND_GOOD;
+    if (same)
+        return upgrade_verify_again(upgrade, "discard");
     tree_string(upgrade->result, "verdict", "refused");
-    return UPGRADE_REFUSE(
-        "files or parameters have changed since the question, "
-        "so nothing was deleted: repeat the command");
+    return UPGRADE_REFUSE("parameters have changed since the question, so "
+                          "nothing was deleted: repeat the command");
 }
 
 int upgrade_finish(struct upgrade *upgrade)

@@ -172,6 +172,20 @@ int upgrade_verify_step(struct upgrade *upgrade, const char *step)
     return code;
 }
 
+int upgrade_verify_again(struct upgrade *upgrade, const char *step)
+{
+    const size_t notes = tree_size(upgrade->result, "notes");
+
+    if (upgrade_verify_step(upgrade, step) != COMMAND_GOOD)
+        return COMMAND_UNSAFE;
+    upgrade_say_warnings(upgrade);
+    if (tree_size(upgrade->result, "notes") == notes)
+        return COMMAND_GOOD;
+    tree_string(upgrade->result, "verdict", "refused");
+    return UPGRADE_REFUSE("files have changed since the question, so nothing "
+                          "was deleted: repeat the command");
+}
+
 int upgrade_verify_all(struct upgrade *upgrade, bool copies)
 {
     int code = upgrade_verify_standbys(upgrade, copies);

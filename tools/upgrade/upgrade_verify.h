@@ -23,4 +23,8 @@ int upgrade_verify_and_conclude(struct upgrade *upgrade);
 /* Asks each node whether `convert`, `return` or `discard` would do harm now. An earlier release has no objection. */
 int upgrade_verify_step(struct upgrade *upgrade, const char *step);
 
+/* The same after the question, which may have waited for hours. It also refuses if a node names a file that
+ * the question did not. */
+int upgrade_verify_again(struct upgrade *upgrade, const char *step);
+
 #endif
