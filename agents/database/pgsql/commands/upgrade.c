@@ -461,15 +461,56 @@ static int run_verify(const struct order_call *call)
              run_script(call, &versions, "verify", NULL));
 }
 
+/* Whether the text has the path of that directory, or one within it. */
+static bool mentions(const char *text, const char *directory, size_t len)
+{
+    for (const char *at = text; *at != '\0'; at++) {
+        if (strncmp(at, directory, len) == 0 &&
+            strchr("/ \t'\";", at[len]) != NULL)
+            return true;
+    }
+    return false;
+}
+
+/* The script checks the server's settings. A command in a parameter may need the other version's files too. */
+static bool can_spare(const struct ocf *ocf,
+                      const struct pgsql_versions *versions)
+{
+    const struct pgsql_version *other = &versions->other;
+    const char *slash = strrchr(other->config, '/');
+    const bool has_config =
+        slash != NULL && strcmp(other->config, versions->used.config) != 0;
+    const struct ocf_param *param;
+
+    for (size_t i = 0; (param = ocf_param_at(ocf, i)) != NULL; i++) {
+        const char *text = ocf_text(ocf, i);
+
+        if (fnmatch("*_command", param->name, 0) == 0 &&
+            (mentions(text, other->data, strlen(other->data)) ||
+             (has_config &&
+              mentions(text, other->config, (size_t)(slash - other->config)))))
+            return OCF_FAIL(ocf, false,
+                            "the parameter %s names a directory of version %s, "
+                            "which would be deleted: change that path",
+                            param->name, other->number);
+    }
+    return true;
+}
+
 static int run_can(const struct order_call *call)
 {
     struct pgsql_versions versions;
     char verb[32];
 
     snprintf(verb, sizeof verb, "can_%.20s", call->words[0]);
-    return !(begin(call, &versions) &&
-             (versions.other.number[0] == '\0' ||
-              run_script(call, &versions, verb, NULL)));
+    if (!begin(call, &versions))
+        return 1;
+    if (versions.other.number[0] == '\0')
+        return 0;
+    if (strcmp(call->words[0], "discard") == 0 &&
+        !can_spare(call->ocf, &versions))
+        return 1;
+    return !run_script(call, &versions, verb, NULL);
 }
 
 /* --- the pause --- */
