@@ -36,8 +36,9 @@ enum { SAVED = '=', UNSAVED = '!', AWAITED = '?' };
 struct setting {
     struct setting *next;
     char name[NAME_BYTES];
-    char *value;   /* the last one */
-    uint64_t hash; /* of all its values */
+    char *value;    /* the last one; NULL for an account */
+    uint64_t hash;  /* of all its values */
+    uint64_t lines; /* only of an account: the hash of its rules in the files */
     bool plain;
 };
 
@@ -104,6 +105,17 @@ void settings_add_configured(struct settings *settings, const char *name,
     put(&settings->configured, name, value, false);
 }
 
+void settings_add_account(struct settings *settings, const char *name,
+                          uint64_t running, uint64_t configured)
+{
+    struct setting *account = mem_calloc(1, sizeof *account);
+
+    *account = (struct setting){
+        .next = settings->accounts, .hash = running, .lines = configured};
+    settings->accounts = account;
+    snprintf(account->name, sizeof account->name, "user %s", name);
+}
+
 void settings_add_pending(struct settings *settings, const char *name)
 {
     if (is_name(name))
@@ -124,9 +136,10 @@ void settings_add_invalid(struct settings *settings, const char *where)
 
 void settings_free(struct settings *settings)
 {
-    struct setting *lists[] = {settings->running, settings->configured};
+    struct setting *lists[] = {settings->running, settings->configured,
+                               settings->accounts};
 
-    for (size_t i = 0; i < 2; i++) {
+    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
         for (struct setting *at = lists[i], *next; at != NULL; at = next) {
             next = at->next;
             forget_value(at);
@@ -339,18 +352,11 @@ struct saved {
  * changed first, its next value is taken for theirs, because the server may
  * spell it differently.
  */
-static struct saved judge_saved(struct settings *settings,
-                                const struct setting *running,
-                                struct saved last, bool edited)
+static struct saved judge_saved(struct saved now, struct saved last,
+                                bool edited)
 {
-    const struct setting *configured =
-        *find(&settings->configured, running->name);
-    struct saved now = {hash_lines(settings, running->name), running->hash,
-                        SAVED};
     const bool same_lines = now.lines == last.lines;
 
-    if (configured != NULL && is_same(running->value, configured->value))
-        return now;
     if (now.value == last.value) {
         if (same_lines ? last.mark == AWAITED : last.mark != UNSAVED)
             now.mark = AWAITED;
@@ -378,13 +384,27 @@ static struct saved recall_former(struct saved now, struct saved last,
     return now;
 }
 
-/* Appends the setting's line to `text`. `before` is the last saved_file. */
+/* Whether the files give the value in force, in a spelling that can be compared. */
+static bool is_configured(struct settings *settings,
+                          const struct setting *running)
+{
+    const struct setting *configured =
+        *find(&settings->configured, running->name);
+
+    if (running->value == NULL)
+        return running->hash == running->lines;
+    return configured != NULL && is_same(running->value, configured->value);
+}
+
+/* Appends the line of a setting or an account to `text`. `before` is the last saved_file. */
 static void follow_saved(struct settings *settings,
                          const struct setting *running, const char *before,
                          bool edited, struct buf *text)
 {
-    struct saved saved = {hash_lines(settings, running->name), running->hash,
-                          SAVED};
+    struct saved saved = {running->value != NULL
+                              ? hash_lines(settings, running->name)
+                              : running->lines,
+                          running->hash, SAVED};
     struct saved former = saved, last;
     char lead[NAME_BYTES + 2], *rest;
 
@@ -400,8 +420,11 @@ static void follow_saved(struct settings *settings,
             former.lines = strtoull(rest + 1, &rest, 16);
             former.value = strtoull(rest, NULL, 16);
         }
-        saved = recall_former(judge_saved(settings, running, last, edited),
-                              last, &former);
+        if (!is_configured(settings, running))
+            saved = judge_saved(saved, last, edited);
+        saved = recall_former(saved, last, &former);
+    } else if (running->value == NULL && running->hash == 0) {
+        saved.mark = AWAITED; /* the files have a new account */
     }
     buf_printf(text, "%s%" PRIx64 " %" PRIx64 "%c %" PRIx64 " %" PRIx64, lead,
                saved.lines, saved.value, saved.mark, former.lines,
@@ -434,6 +457,10 @@ static void find_unsaved(struct settings *settings, const struct ocf *ocf,
         if (fnmatch(buf_text(&exempt), at->name, FNM_EXTMATCH) != 0)
             follow_saved(settings, at, before, edited, &text);
     }
+    /* Only its own line changes an account, so no other edit explains a change. */
+    for (const struct setting *at = settings->accounts; at != NULL;
+         at = at->next)
+        follow_saved(settings, at, before, false, &text);
     if (strcmp(before, buf_text(&text)) != 0)
         smallfile_write(&dir, saved_file, buf_text(&text));
     buf_free(&exempt);

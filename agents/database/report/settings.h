@@ -37,6 +37,7 @@
 
 struct settings {
     struct setting *running, *configured; /* lists, in the order of addition */
+    struct setting *accounts;
     bool has_files; /* set by the driver: `configured` is complete */
     struct buf
         exempt; /* set by the driver: patterns of names that are never unsaved, each followed by | */
@@ -63,6 +64,12 @@ void settings_add_as_primary(struct settings *settings, const char *name,
 /* One occurrence in the configuration files, in their order. */
 void settings_add_configured(struct settings *settings, const char *name,
                              const char *value);
+
+/* An account is unsaved by the same rule as a setting, but is not printed or compared between nodes. Takes
+ * hashes of its rules in the server and in the files, which are equal if both spell them alike.
+ * `running` is 0 if the server lacks the account. */
+void settings_add_account(struct settings *settings, const char *name,
+                          uint64_t running, uint64_t configured);
 
 /* For a server that knows these itself. */
 void settings_add_pending(struct settings *settings, const char *name);

@@ -117,6 +117,63 @@ static bool loses_login(const char *running, const char *line, bool unhashed)
            strcasestr(line, " off ") == NULL;
 }
 
+/* The words' order does not count, because Redis 7.0 lists commands in a random one. Nor does the flag
+ * that the rule "reset" adds. */
+static uint64_t hash_rules(const char *rules)
+{
+    static const char flag[] = "sanitize-payload";
+    uint64_t sum = 0;
+
+    for (size_t len; *(rules += strspn(rules, " ()")) != '\0'; rules += len) {
+        uint64_t hash = UINT64_C(0xcbf29ce484222325);
+
+        len = strcspn(rules, " ()");
+        for (size_t i = 0; i < len; i++) /* FNV-1a */
+            hash = (hash ^ (uint8_t)rules[i]) * UINT64_C(0x100000001b3);
+        if (len != strlen(flag) || strncmp(rules, flag, len) != 0)
+            sum += hash * hash;
+    }
+    return sum;
+}
+
+/* Without a line, the user default follows requirepass. */
+static void follow_user(const struct redis_session *redis, const char *name,
+                        const char *running, struct buf *line,
+                        struct settings *settings)
+{
+    const char *configured = line->len == 0 && strcmp(name, "default") == 0
+                                 ? redis->config.values[REDIS_SET_REQUIREPASS]
+                                 : buf_text(line);
+
+    settings_add_account(settings, name, hash_rules(running),
+                         hash_rules(configured));
+}
+
+/* The users that only the files have. `names` are the server's, with blanks between them. */
+static void follow_absent(const struct redis_session *redis,
+                          struct saved *saved, const char *names,
+                          struct settings *settings)
+{
+    struct buf present = {0}, word = {0}, line = {0};
+    char name[256];
+
+    buf_printf(&present, " %s ", names);
+    for (const char *at = buf_text(&saved->lines);
+         at != NULL && sscanf(at, " user %255s", name) == 1;
+         at = strchr(at + 1, '\n')) {
+        buf_reset(&word);
+        buf_printf(&word, " %s ", name);
+        if (settings_match(agents, name) ||
+            strstr(buf_text(&present), buf_text(&word)) != NULL)
+            continue;
+        find_line(saved, name, &line);
+        follow_user(redis, name, "", &line, settings);
+    }
+    buf_free(&present);
+    buf_free(&word);
+    buf_free(&line);
+}
+
 void redis_accounts_describe(const struct redis_session *redis,
                              struct settings *settings)
 {
@@ -145,7 +202,11 @@ void redis_accounts_describe(const struct redis_session *redis,
                                                  saved.unhashed)
                                    : strcmp(name, "default") != 0))
             settings_add_unsaved_account(settings, name);
+        if (known)
+            follow_user(redis, name, running, &line, settings);
     }
+    if (known)
+        follow_absent(redis, &saved, buf_text(&names), settings);
     /* CONFIG REWRITE respells the users, and adds the agent's. A restart would change nothing then. */
     if (verbatim && count == saved.count && !saved.in_aclfile)
         settings_note_applied(redis->ocf, "user");

@@ -6,7 +6,8 @@
 #include "agents/database/report/settings.h"
 
 /* Adds the users' names as the setting `accounts`. A user is unsaved if the files lack it or one of its
- * passwords, or would enable it again. Rights are not compared, because the server respells them. */
+ * passwords, or would enable it again. The server respells rights, so these are compared with its own
+ * earlier answers instead (settings.h). That also finds a user that was deleted. */
 void redis_accounts_describe(const struct redis_session *redis,
                              struct settings *settings);
 
