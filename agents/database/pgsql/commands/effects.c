@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agents/database/order/config_task.h"
+#include "agents/database/pgsql/server/param.h"
 #include "lib/mem.h"
 
 /* --- settings --- */
@@ -97,6 +98,11 @@ static const struct effect {
      "is needed by the rules of pg_hba.conf that demand a certificate of these "
      "users",
      true},
+    {"ssl_min_protocol_version",
+     "SELECT DISTINCT format('%s from %s', usename, host(client_addr)) FROM "
+     "pg_stat_activity JOIN pg_stat_ssl USING (pid) WHERE version < v COLLATE "
+     "\"C\"",
+     "locks out these connected clients, which use an older version", false},
     {"ssl",
      "SELECT DISTINCT unnest(user_name) FROM pg_hba_file_rules WHERE type = "
      "'hostssl' AND auth_method <> 'reject' AND user_name[1] !~ '^hotwarm' "
@@ -245,38 +251,41 @@ int pgsql_effects_check_settings(const struct pgsql_session *session,
     "false) FROM rule WHERE type !~ "                                          \
     "CASE WHEN c.address IS NULL THEN '^host' ELSE '^local' END AND (vague "   \
     "OR "                                                                      \
-    "CASE WHEN rejects THEN type IN ('host', 'local') AND dbs && "             \
-    "ARRAY['all', c.db] AND "                                                  \
+    "CASE WHEN rejects THEN type IN ('host', 'local') AND dbs && c.dbs AND "   \
     "users && ARRAY['all', c.name] AND (type = 'local' OR address = 'all' OR " \
     "c.address <<= "                                                           \
-    "net) ELSE (dbs && ARRAY['all', c.db] OR dbs::text ~ '[@/]|same') AND "    \
+    "net) ELSE (dbs && c.dbs OR dbs::text ~ '[@/]|same') AND "                 \
     "(users && ARRAY['all', c.name] OR users::text ~ '[@/+]') AND "            \
     "coalesce(c.address <<= net, true) END) ORDER BY n LIMIT 1), false)"
 
-/* On the socket, the agent's own rule admits the first superuser. */
-static bool ask(struct pgsql_conn *conn, const char *path)
+/* The agent's own rules admit the standbys, and on the socket the first superuser. A physical WAL sender
+ * has no database, and matches only the keyword replication. */
+static bool ask(const struct pgsql_session *session, const char *path)
 {
     char quoted[2 * PATH_MAX + 64];
 
     return pgsql_conn_query(
-        conn,
+        session->conn,
         RULES
         "SELECT (SELECT string_agg(DISTINCT format('%%s to %%s from %%s', "
         "name, "
         "db, coalesce(host(address), 'the socket')), ', ') FROM (SELECT "
-        "usename::text, datname::text, "
+        "usename::text, coalesce(datname::text, 'replication'), CASE WHEN "
+        "datname IS NULL THEN '{replication}' ELSE ARRAY['all', datname::text] "
+        "END, "
         "client_addr, ssl AND client_dn IS NULL FROM pg_stat_activity JOIN "
-        "pg_stat_ssl USING (pid) WHERE backend_type = 'client "
-        "backend' AND (client_addr IS NOT NULL OR usename <> session_user AND "
+        "pg_stat_ssl USING (pid) WHERE (backend_type = 'client backend' OR "
+        "backend_type = 'walsender' AND usename <> '%s') AND "
+        "(client_addr IS NOT NULL OR usename <> session_user AND "
         "usesysid <> 10) AND usename !~ '^hotwarm' AND "
-        "application_name !~ '^hotwarm') c (name, db, address, uncertified) "
-        "WHERE "
+        "application_name !~ '^hotwarm') c (name, db, dbs, address, "
+        "uncertified) WHERE "
         "NOT " ADMITTED ") AS refused, coalesce((SELECT NOT coalesce(rejects, "
         "false) FROM rule WHERE type <> 'local' AND rejects IS NOT TRUE OR "
         "type = 'host' AND dbs = "
         "'{all}' AND users = '{all}' AND address IN ('all', '0.0.0.0/0') ORDER "
         "BY n LIMIT 1), false)::int AS admits",
-        pgsql_conn_quote(path, quoted));
+        pgsql_conn_quote(path, quoted), ocf_text(session->ocf, PGSQL_REPUSER));
 }
 
 /* Such a rule matches the account, and then cannot verify its password. */
@@ -301,6 +310,32 @@ static void name_old_hashes(struct pgsql_conn *conn, const char *path,
                pgsql_conn_text(conn, "list"));
 }
 
+/* No command gives pg_ident.conf to the other nodes. If that file includes others, any map may exist. */
+static void name_missing_maps(const struct pgsql_session *session,
+                              const char *path, const char *present)
+{
+    struct pgsql_conn *conn = session->conn;
+    char quoted[2][2 * PATH_MAX + 64];
+
+    if (pgsql_conn_query(
+            conn,
+            "SELECT string_agg(DISTINCT map, ', ') AS list, "
+            "current_setting('ident_file') AS file FROM ((" RULES
+            "SELECT f FROM rule) EXCEPT (" RULES "SELECT f FROM rule)) added, "
+            "unnest(f[5:]) word, substring(word, '^map=\"?([^\",]+)\"?$') map "
+            "WHERE NOT EXISTS (SELECT FROM regexp_matches(encode("
+            "pg_read_binary_file(current_setting('ident_file'), 0, 1 << 24, "
+            "true), 'escape'), '^[ \\t]*\"?([^\\s\"#]+)', 'gn') m WHERE m[1] = "
+            "map OR m[1] ^@ 'include')",
+            pgsql_conn_quote(path, quoted[0]),
+            pgsql_conn_quote(present, quoted[1])) &&
+        *pgsql_conn_text(conn, "list") != '\0')
+        printf("warning\tOn %s, a new rule refuses its clients until you add "
+               "these maps to %s, and reload the server: %s.\n",
+               session->database->self, pgsql_conn_text(conn, "file"),
+               pgsql_conn_text(conn, "list"));
+}
+
 /* The server loads such a rule, and then refuses each client that it matches. */
 static bool adds_unverifiable(struct pgsql_conn *conn, const char *path,
                               const char *present)
@@ -321,14 +356,14 @@ int pgsql_effects_check_rules(const struct pgsql_session *session,
 {
     struct pgsql_conn *conn = session->conn;
     const bool admitted =
-        ask(conn, present) && pgsql_conn_number(conn, "admits") == 1;
+        ask(session, present) && pgsql_conn_number(conn, "admits") == 1;
 
     if (adds_unverifiable(conn, path, present))
         return ORDER_TASK_FAIL(
             "a rule that demands a certificate would lock out "
             "its clients, because the server has no authority "
             "to verify it: first set ssl_ca_file");
-    if (!ask(conn, path))
+    if (!ask(session, path))
         return ORDER_TASK_FAIL("cannot compare the rules with the clients: %s",
                                pgsql_conn_error(conn));
     if (admitted && pgsql_conn_number(conn, "admits") == 0)
@@ -338,6 +373,7 @@ int pgsql_effects_check_rules(const struct pgsql_session *session,
         printf("warning\tThese connected clients could not log in again: %s.\n",
                pgsql_conn_text(conn, "refused"));
     name_old_hashes(conn, path, present);
+    name_missing_maps(session, path, present);
     name_edited_files(conn);
     return 0;
 }
