@@ -158,6 +158,10 @@ static void judge_access(struct mysql_conn *conn,
         buf_printf(&setting->warning,
                    "require_secure_transport locks out clients without TLS.");
     }
+    if (strcmp(setting->name, "tls_version") == 0)
+        buf_printf(&setting->warning,
+                   "tls_version locks out clients that support none of these "
+                   "versions.");
     if (turns_on(setting, "skip_name_resolve"))
         name_accounts(conn,
                       "host <> 'localhost' AND host REGEXP '^[^:]*[a-z][^:]*$'",

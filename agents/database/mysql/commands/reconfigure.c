@@ -125,11 +125,36 @@ static int look(void *context, struct config_setting *setting)
     return 0;
 }
 
-/* The value that counts after a reset has the effects of one that is set. */
-static int warn_of_resets(struct mysql_session *session, const char *path,
-                          const char *const *words)
+/* MariaDB takes the beginning of a name for the whole, so such a line would outlast the reset. Only the
+ * server knows which beginnings are unique. It spells some names with dashes. */
+static int check_abbreviation(const struct mysql_session *session,
+                              const char *path, const char *name,
+                              struct buf *help)
 {
-    char line[LAUNCH_LINE_MAX];
+    char word[CONFIG_NAME_BYTES + 16], line[LAUNCH_LINE_MAX];
+    char abbreviation[64];
+
+    snprintf(word, sizeof word, "full name '%s'", name);
+    for (int spelling = 0; spelling < 2; spelling++) {
+        buf_reset(help);
+        if (mysql_preview_list(session, path, word, help, line) != 0)
+            return 1;
+        if (strstr(line, word) != NULL &&
+            sscanf(line, "%*[^']'%63[^']", abbreviation) == 1)
+            return ORDER_TASK_FAIL("a line sets %s under the shorter name %s, "
+                                   "and would count at the next start: reset "
+                                   "both names together",
+                                   name, abbreviation);
+        for (char *at = word; (at = strchr(at, '_')) != NULL;)
+            *at = '-';
+    }
+    return 0;
+}
+
+/* The value that counts after a reset has the effects of one that is set. */
+static int check_resets(struct mysql_session *session, const char *path,
+                        const char *const *words)
+{
     struct buf help = {0};
     struct argv values = {0};
     int rc = 0;
@@ -139,12 +164,11 @@ static int warn_of_resets(struct mysql_session *session, const char *path,
 
         if (config_task_value_of(*words) != NULL)
             continue;
-        if (help.len == 0)
-            rc = mysql_preview_list(session, path, "[ERROR]", &help, line);
         mysql_variable_name_of(*words, setting.name);
+        rc = check_abbreviation(session, path, setting.name, &help);
         mysql_preview_add(buf_text(&help), setting.name, &values);
         setting.value = values.words[values.count - 1];
-        if (*setting.value != '\0')
+        if (rc == 0 && *setting.value != '\0')
             rc = look(session, &setting);
         if (setting.warning.len > 0)
             printf("warning\t%s\n", buf_text(&setting.warning));
@@ -183,7 +207,7 @@ static int try_file(void *context, const char *path, const char *const *words)
         return config_task_fail(MYSQL_PREVIEW_NO_START,
                                 strchr(error, '[') != NULL ? strchr(error, '[')
                                                            : error);
-    return warn_of_resets(session, path, words);
+    return check_resets(session, path, words);
 }
 
 /* Each of the two values is valid alone. */
@@ -293,7 +317,23 @@ static int confirm(void *context, const char *const *words)
     return fails;
 }
 
-/* The replication account has no privilege that would exempt it from init_connect or a limit. */
+/* The server does not tell a client why init_connect has failed. Once that is in force, the next monitor
+ * exempts the replication account (account.c). */
+static void report_refusal(const char *why)
+{
+    struct buf text = {0};
+
+    buf_printf(&text, "%s", why);
+    if (strstr(why, "init_connect") != NULL)
+        buf_printf(&text, ". This account has no rights to your objects. If "
+                          "only those are missing, try the value with SET "
+                          "GLOBAL on each node and a login of your "
+                          "application, and then repeat this command");
+    config_task_report("client", buf_text(&text));
+    buf_free(&text);
+}
+
+/* The replication account has no privilege that would exempt it from a new init_connect or a limit. */
 static void log_in(void *context, const char *const *words)
 {
     const struct database *database =
@@ -309,13 +349,14 @@ static void log_in(void *context, const char *const *words)
                         mysql_conn_is_mariadb(conn) ? "tx" : "transaction");
 
     (void)words;
-    config_task_report("client", answers        ? ""
-                                 : conn != NULL ? mysql_conn_error(conn)
-                                                : failure.why);
-    if (answers)
+    if (answers) {
+        config_task_report("client", "");
         config_task_report("write", mysql_conn_number(conn, "refuses") == 1
                                         ? "its transactions are read-only"
                                         : "");
+    } else {
+        report_refusal(conn != NULL ? mysql_conn_error(conn) : failure.why);
+    }
     mysql_conn_close(conn);
 }
 
