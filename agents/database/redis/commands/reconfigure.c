@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agents/database/redis/report/accounts.h"
 #include "agents/database/redis/server/accepted.h"
 #include "agents/database/redis/server/endpoint.h"
 #include "agents/database/redis/server/param.h"
@@ -168,6 +169,25 @@ static void judge_room(const struct redis_session *redis,
                    (uintmax_t)(open + SPARE_CLIENTS));
 }
 
+/* The setting counts only when a user is created, so nothing shows its effect before the next start. */
+static void judge_channels(const struct redis_session *redis,
+                           struct config_setting *setting)
+{
+    struct buf users = {0};
+
+    if (strcmp(buf_text(&setting->running), "allchannels") == 0 &&
+        (setting->value == NULL ||
+         strcasecmp(setting->value, "allchannels") != 0))
+        redis_accounts_list_without_channels(redis, &users);
+    if (users.len > 0)
+        buf_printf(&setting->refusal,
+                   "would take all channels from these users at the next "
+                   "start: %s. First add &* or resetchannels to their lines on "
+                   "every node",
+                   buf_text(&users));
+    buf_free(&users);
+}
+
 static void warn(const struct redis_session *redis,
                  struct config_setting *setting)
 {
@@ -188,6 +208,10 @@ static void warn(const struct redis_session *redis,
         config_task_matches("?(yes)", value))
         buf_printf(&setting->warning,
                    "tls-auth-clients locks out clients without a certificate.");
+    if (strcmp(name, "tls-protocols") == 0 && *value != '\0')
+        buf_printf(&setting->warning,
+                   "tls-protocols locks out clients that support none of these "
+                   "versions.");
     if (config_task_matches("tls-?(client-)cert-file", name))
         inspection_certificate_warn(redis->config.values[REDIS_SET_DIR], value,
                                     redis->config.uid, &setting->warning);
@@ -236,6 +260,8 @@ static int look(void *context, struct config_setting *setting)
         judge_password(redis, &lines, setting);
     if (strcmp(name, "maxclients") == 0 && setting->value != NULL)
         judge_room(redis, setting);
+    if (strcmp(name, "acl-pubsub-default") == 0)
+        judge_channels(redis, setting);
     warn(redis, setting);
     argv_free(&lines);
     return 0;
@@ -264,18 +290,37 @@ static void read_directive(void *context, const char *directive,
     }
 }
 
-/* Whether the server may evict any key with that file, as a cache does. */
-static bool is_cache(const char *path, uid_t uid)
+enum eviction { EVICTS_NONE, EVICTS_EXPIRING, EVICTS_ANY };
+
+/* Which keys the server may evict with that file. */
+static enum eviction read_eviction(const char *path, uid_t uid)
 {
     struct reading policy = {.name = "maxmemory-policy"};
     char why[REDIS_CONFIG_WHY_BYTES];
 
     redis_config_each(path, uid, read_directive, &policy, why);
-    const bool evicts =
-        config_task_matches("allkeys-*", buf_text(&policy.value));
+    const char *value = buf_text(&policy.value);
+    const enum eviction evicts =
+        config_task_matches("allkeys-*", value)    ? EVICTS_ANY
+        : config_task_matches("volatile-*", value) ? EVICTS_EXPIRING
+                                                   : EVICTS_NONE;
 
     buf_free(&policy.value);
     return evicts;
+}
+
+/* For a server whose data have reached maxmemory. */
+static void warn_of_policy(const struct redis_session *redis, const char *path)
+{
+    const uid_t uid = redis->config.uid;
+    const enum eviction present =
+                            read_eviction(redis_paths_config(redis->ocf), uid),
+                        wanted = read_eviction(path, uid);
+
+    if (wanted != present)
+        printf("warning\tThe data have reached maxmemory, so with this policy "
+               "the primary %s.\n",
+               wanted > present ? "evicts keys at once" : "may refuse writes");
 }
 
 /* After a reset, a default or an included line counts. A standby ignores maxmemory, so trying it there
@@ -299,10 +344,13 @@ static int check_data_fit(const struct redis_session *redis, const char *path)
                                "data use: set at least %ju",
                                (uintmax_t)databases,
                                (uintmax_t)redis->info.databases);
-    if (bytes == 0 || bytes >= needed ||
-        bytes == redis_config_maxmemory(&present))
+    if (bytes == 0 || bytes >= needed)
         return 0;
-    if (is_cache(path, uid))
+    if (bytes == redis_config_maxmemory(&present)) {
+        warn_of_policy(redis, path);
+        return 0;
+    }
+    if (read_eviction(path, uid) == EVICTS_ANY)
         return printf("warning\tmaxmemory is less than the data need, so the "
                       "primary evicts keys at once.\n") < 0;
     return ORDER_TASK_FAIL("maxmemory would be %s, so the primary would evict "
@@ -347,6 +395,31 @@ static int check_timeout(const struct redis_session *redis, const char *path)
                                        DEFAULT_PING_S));
 }
 
+/* A standby that lacks one of the primary's users could not take over, so the restart would not end. */
+static int check_users(const struct redis_session *redis, const char *path)
+{
+    struct redis_config wanted;
+    char why[REDIS_CONFIG_WHY_BYTES];
+    struct buf lost = {0};
+
+    if (redis_config_read(path, redis->config.uid, &wanted, why) != 0)
+        return config_task_fail("", why);
+    const char *file = wanted.values[REDIS_SET_ACLFILE];
+
+    if (strcmp(file, redis->config.values[REDIS_SET_ACLFILE]) != 0)
+        redis_accounts_list_lost(redis, path, &wanted, &lost);
+    const int rc =
+        lost.len > 0 &&
+        ORDER_TASK_FAIL("these users would lose their passwords and rights: "
+                        "%s. First copy their lines of ACL LIST to %s on every "
+                        "node",
+                        buf_text(&lost),
+                        *file != '\0' ? file : redis_paths_config(redis->ocf));
+
+    buf_free(&lost);
+    return rc;
+}
+
 static int try_file(void *context, const char *path, const char *const *words)
 {
     const struct redis_session *redis = context;
@@ -356,8 +429,9 @@ static int try_file(void *context, const char *path, const char *const *words)
     if (!redis_accepted_try(redis->ocf, path, redis->database->deadline_ms,
                             fault))
         return config_task_fail(NO_START, fault);
-    return redis->conn != NULL && (check_timeout(redis, path) != 0 ||
-                                   check_data_fit(redis, path) != 0);
+    return redis->conn != NULL &&
+           (check_timeout(redis, path) != 0 || check_users(redis, path) != 0 ||
+            check_data_fit(redis, path) != 0);
 }
 
 static int foresee(void *context, const char *path, const struct argv *names,

@@ -77,16 +77,22 @@ static void add_saved(void *context, const char *directive, const char *rest)
     explicit_bzero(word, sizeof word);
 }
 
-static bool read_saved(const struct redis_session *redis, struct saved *saved)
+/* `config` was read from `main_file`. */
+static bool read_users(const char *main_file, const struct redis_config *config,
+                       struct saved *saved)
 {
-    const char *file = redis->config.values[REDIS_SET_ACLFILE];
+    const char *file = config->values[REDIS_SET_ACLFILE];
     char path[REDIS_PATH_BYTES], why[REDIS_CONFIG_WHY_BYTES];
 
     saved->in_aclfile = *file != '\0';
-    redis_config_path(&redis->config, file, path, sizeof path);
-    return redis_config_each(saved->in_aclfile ? path
-                                               : redis_paths_config(redis->ocf),
-                             redis->config.uid, add_saved, saved, why) == 0;
+    redis_config_path(config, file, path, sizeof path);
+    return redis_config_each(saved->in_aclfile ? path : main_file, config->uid,
+                             add_saved, saved, why) == 0;
+}
+
+static bool read_saved(const struct redis_session *redis, struct saved *saved)
+{
+    return read_users(redis_paths_config(redis->ocf), &redis->config, saved);
 }
 
 /* Copies that user's line, without its first newline. It stays empty if there is none. */
@@ -237,4 +243,50 @@ bool redis_accounts_find_missing(const struct redis_session *redis,
     buf_free(&line);
     buf_free(&saved.lines);
     return *name != '\0';
+}
+
+void redis_accounts_list_lost(const struct redis_session *redis,
+                              const char *path,
+                              const struct redis_config *config,
+                              struct buf *names)
+{
+    const struct redisReply *users = REDIS_COMMAND(redis->conn, "ACL", "LIST");
+    struct saved saved = {.count = 0};
+    struct buf line = {0};
+    char name[256];
+    const bool known = users != NULL && read_users(path, config, &saved);
+
+    for (size_t i = 0; known && i < users->elements; i++) {
+        const char *running = users->element[i]->str;
+
+        if (running == NULL || sscanf(running, "user %255s", name) != 1 ||
+            settings_match(agents, name))
+            continue;
+        find_line(&saved, name, &line);
+        /* Without a line, the user default gets requirepass. Beside an aclfile, it gets no password. */
+        if (line.len == 0 &&
+            (strcmp(name, "default") != 0 ||
+             (saved.in_aclfile && strstr(running, " on nopass ") == NULL)))
+            buf_printf(names, "%s%s", names->len > 0 ? ", " : "", name);
+    }
+    buf_free(&line);
+    buf_free(&saved.lines);
+}
+
+void redis_accounts_list_without_channels(const struct redis_session *redis,
+                                          struct buf *names)
+{
+    struct saved saved = {.count = 0};
+    char name[256];
+
+    read_saved(redis, &saved);
+    for (char *rest = buf_text(&saved.lines), *line;
+         (line = strsep(&rest, "\n")) != NULL;) {
+        if (sscanf(line, "user %255s", name) == 1 &&
+            !settings_match(agents, name) && strstr(line, " &") == NULL &&
+            strcasestr(line, " allchannels ") == NULL &&
+            strcasestr(line, " resetchannels ") == NULL)
+            buf_printf(names, "%s%s", names->len > 0 ? ", " : "", name);
+    }
+    buf_free(&saved.lines);
 }

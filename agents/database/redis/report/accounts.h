@@ -15,4 +15,15 @@ void redis_accounts_describe(const struct redis_session *redis,
 bool redis_accounts_find_missing(const struct redis_session *redis,
                                  char name[REDIS_SETTING_BYTES]);
 
+/* Appends the server's users that a start with the file `path` would lack, with commas between them.
+ * `config` was read from that file. The user default counts if it would lose its password. */
+void redis_accounts_list_lost(const struct redis_session *redis,
+                              const char *path,
+                              const struct redis_config *config,
+                              struct buf *names);
+
+/* Appends the files' users that get their channels from acl-pubsub-default, with commas between them. */
+void redis_accounts_list_without_channels(const struct redis_session *redis,
+                                          struct buf *names);
+
 #endif
