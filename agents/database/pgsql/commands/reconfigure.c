@@ -149,7 +149,8 @@ static int look(void *context, struct config_setting *setting)
                    strstr(value, "pgbackrest") == NULL))
         buf_printf(&setting->notes,
                    "note\tWithout the present %s, backups will fail.\n", name);
-    if (strcmp(name, "ssl_cert_file") == 0 && value != NULL)
+    setting->rereads = strcmp(name, "ssl_cert_file") == 0;
+    if (setting->rereads && value != NULL)
         inspection_certificate_warn(session->paths.data, value,
                                     session->paths.dir.uid, &setting->warning);
     setting->restarts = pgsql_conn_number(conn, "restarts") == 1 || commits;
