@@ -52,6 +52,8 @@ static size_t open_length(const char *line)
         if (matches("@(-*([a-z])u|--user)", word) &&
             matches("+([ =])+([! :,])[:,][! ]*", rest))
             return at + len + strcspn(rest, ":,");
+        if (matches("-u?*", word) && matches("[:,][! ]*", rest))
+            return at + len;
         if (account && len > 0 &&
             matches("*([! \t])+([ \t])?([\"'])[<>#!]*", rest))
             return at + len + strcspn(rest, " \t");

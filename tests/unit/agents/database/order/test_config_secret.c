@@ -32,6 +32,7 @@ static void a_secret_within_a_value_is_cut_off(void **state)
                  "app.url = 'https://me (hidden)");
     assert_shown("curl -fsu me:x -T %p", "curl -fsu me (hidden)");
     assert_shown("curl --user 'me:x' -T %p", "curl --user 'me (hidden)");
+    assert_shown("curl -ume:x -T %p", "curl -ume (hidden)");
     assert_shown("lftp -u me,x host", "lftp -u me (hidden)");
     assert_shown("app.odbc = 'UID=a;PWD=x'", "app.odbc = 'UID=a;PWD (hidden)");
     assert_shown("user app on >x ~* +@all", "user app on (hidden)");
