@@ -461,12 +461,16 @@ static int run_verify(const struct order_call *call)
              run_script(call, &versions, "verify", NULL));
 }
 
-/* Whether the text has the path of that directory, or one within it. */
+#define AFTER_PATH " \t\n'\"`;&|<>()=,:"
+
+/* Whether the text has the path of that directory, or one within it. A path that only ends like it, as
+ * that of a backup may, is another one. */
 static bool mentions(const char *text, const char *directory, size_t len)
 {
-    for (const char *at = text; *at != '\0'; at++) {
+    for (const char *at = text; (at = strchr(at, '/')) != NULL;
+         at += strcspn(at, AFTER_PATH)) {
         if (strncmp(at, directory, len) == 0 &&
-            strchr("/ \t'\";", at[len]) != NULL)
+            strchr("/" AFTER_PATH, at[len]) != NULL)
             return true;
     }
     return false;
