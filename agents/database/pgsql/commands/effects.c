@@ -235,26 +235,31 @@ int pgsql_effects_check_settings(const struct pgsql_session *session,
     "WITH rule AS (SELECT n, f[1] AS type, string_to_array(f[2], ',') AS "     \
     "dbs, string_to_array(f[3], ',') AS users, f[4] AS address, CASE WHEN "    \
     "f[4] ~ '^[0-9a-fA-F:.]+/[0-9]+$' AND NOT vague THEN f[4]::inet END AS "   \
-    "net, f[4 + (f[1] <> 'local')::int] = 'reject' AND NOT vague AS rejects, " \
+    "net, method, method = 'reject' AND NOT vague AS rejects, "                \
     "f[1] = 'hostssl' AND array_to_string(f[5:], ' ') ~ '(^| )(cert( "         \
     "|$)|clientcert=)' AS certifies, f, vague FROM "                           \
     "regexp_split_to_table(encode(pg_read_binary_file(%s), 'escape'), '\\n') " \
     "WITH ORDINALITY t (line, n), btrim(regexp_replace(line, '#.*', ''), "     \
-    "E' \\t\\r') bare, regexp_split_to_array(bare, '\\s+') f, textregexeq("    \
+    "E' \\t\\r') bare, regexp_split_to_array(bare, '\\s+') f, "                \
+    "lower(f[4 + (f[1] <> 'local')::int]) method, textregexeq("                \
     "bare, '[\"\\\\]|,\\s|^include') vague WHERE (bare ~ "                     \
     "'^(host|local|include)' OR "                                              \
     "vague) AND (f[1] <> 'hostssl' OR current_setting('ssl')::bool)) "
 
-/* Whether a rule may admit the client `c` before one certainly rejects it. */
+/* Whether the client `c` fails if this rule matches it. */
+#define FAILS                                                                  \
+    "coalesce(NOT vague AND (rejects OR certifies AND c.uncertified OR "       \
+    "method IN ('scram-sha-256', 'md5', 'password') AND c.passwordless), "     \
+    "false)"
+
+/* Whether a rule may admit the client `c`, as it is connected now, before one certainly refuses it. */
 #define ADMITTED                                                               \
-    "coalesce((SELECT NOT coalesce(rejects OR certifies AND c.uncertified, "   \
-    "false) FROM rule WHERE type !~ "                                          \
-    "CASE WHEN c.address IS NULL THEN '^host' ELSE '^local' END AND (vague "   \
-    "OR "                                                                      \
-    "CASE WHEN rejects THEN type IN ('host', 'local') AND dbs && c.dbs AND "   \
-    "users && ARRAY['all', c.name] AND (type = 'local' OR address = 'all' OR " \
-    "c.address <<= "                                                           \
-    "net) ELSE (dbs && c.dbs OR dbs::text ~ '[@/]|same') AND "                 \
+    "coalesce((SELECT NOT " FAILS " FROM rule WHERE type !~ CASE WHEN "        \
+    "c.address IS NULL THEN '^host' WHEN c.ssl THEN '^(local|hostnossl)' "     \
+    "ELSE '^(local|hostssl)' END AND (vague OR CASE WHEN " FAILS " THEN "      \
+    "type !~ 'gssenc' AND dbs && c.dbs AND users && ARRAY['all', c.name] AND " \
+    "(type = 'local' OR address = 'all' OR c.address <<= net) "                \
+    "ELSE (dbs && c.dbs OR dbs::text ~ '[@/]|same') AND "                      \
     "(users && ARRAY['all', c.name] OR users::text ~ '[@/+]') AND "            \
     "coalesce(c.address <<= net, true) END) ORDER BY n LIMIT 1), false)"
 
@@ -267,19 +272,21 @@ static bool ask(const struct pgsql_session *session, const char *path)
     return pgsql_conn_query(
         session->conn,
         RULES
-        "SELECT (SELECT string_agg(DISTINCT format('%%s to %%s from %%s', "
-        "name, "
-        "db, coalesce(host(address), 'the socket')), ', ') FROM (SELECT "
-        "usename::text, coalesce(datname::text, 'replication'), CASE WHEN "
-        "datname IS NULL THEN '{replication}' ELSE ARRAY['all', datname::text] "
-        "END, "
-        "client_addr, ssl AND client_dn IS NULL FROM pg_stat_activity JOIN "
-        "pg_stat_ssl USING (pid) WHERE (backend_type = 'client backend' OR "
-        "backend_type = 'walsender' AND usename <> '%s') AND "
-        "(client_addr IS NOT NULL OR usename <> session_user AND "
+        "SELECT (SELECT string_agg(DISTINCT format('%%s to %%s from %%s%%s', "
+        "name, db, coalesce(host(address), 'the socket'), ' (without ' || "
+        "nullif(concat_ws(' or ', CASE WHEN NOT ssl AND address IS NOT NULL "
+        "THEN 'TLS' END, CASE WHEN passwordless THEN 'a valid password' END), "
+        "'') || ')'), ', ') FROM (SELECT usename::text, "
+        "coalesce(datname::text, 'replication'), CASE WHEN datname IS NULL "
+        "THEN '{replication}' ELSE ARRAY['all', datname::text] END, "
+        "client_addr, ssl, ssl AND client_dn IS NULL, rolpassword IS NULL OR "
+        "rolvaliduntil < now() FROM pg_stat_activity JOIN pg_stat_ssl USING "
+        "(pid) JOIN pg_authid r ON r.oid = usesysid WHERE (backend_type = "
+        "'client backend' OR backend_type = 'walsender' AND usename <> '%s') "
+        "AND (client_addr IS NOT NULL OR usename <> session_user AND "
         "usesysid <> 10) AND usename !~ '^hotwarm' AND "
-        "application_name !~ '^hotwarm') c (name, db, dbs, address, "
-        "uncertified) WHERE "
+        "application_name !~ '^hotwarm') c (name, db, dbs, address, ssl, "
+        "uncertified, passwordless) WHERE "
         "NOT " ADMITTED ") AS refused, coalesce((SELECT NOT coalesce(rejects, "
         "false) FROM rule WHERE type <> 'local' AND rejects IS NOT TRUE OR "
         "type = 'host' AND dbs = "
