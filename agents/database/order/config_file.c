@@ -114,6 +114,21 @@ int config_file_write(const struct config_file *file, const char *suffix,
            ORDER_TASK_FAIL("cannot replace %s: %s", file->real, strerror(rc));
 }
 
+int config_file_check_replace(const struct config_file *file)
+{
+    struct statx info;
+
+    if (statx(AT_FDCWD, file->real, AT_SYMLINK_NOFOLLOW, 0, &info) != 0)
+        return 0;
+    if (info.stx_attributes & (STATX_ATTR_IMMUTABLE | STATX_ATTR_APPEND))
+        return ORDER_TASK_FAIL("%s is protected: first type chattr -ia %s",
+                               file->real, file->real);
+    return (info.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0 &&
+           ORDER_TASK_FAIL("%s is a mount point, and cannot be replaced: mount "
+                           "its directory instead",
+                           file->real);
+}
+
 void config_file_split(const char *text, struct argv *lines)
 {
     for (int len; *text != '\0'; text += len + (text[len] == '\n')) {

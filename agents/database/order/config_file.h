@@ -31,6 +31,9 @@ int config_file_read(struct config_file *file);
 int config_file_write(const struct config_file *file, const char *suffix,
                       const char *text);
 
+/* Fails as a task does if the file cannot be replaced, although a new one can be written beside it. */
+int config_file_check_replace(const struct config_file *file);
+
 void config_file_split(const char *text, struct argv *lines);
 
 /* As order_task_run, but appends the program's output. */

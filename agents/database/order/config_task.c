@@ -451,6 +451,9 @@ static int try_text(struct job *job, const char *text, const char *const *words)
 {
     char path[PATH_MAX + sizeof REHEARSAL];
 
+    if (strcmp(text, buf_text(&job->file.text)) != 0 &&
+        config_file_check_replace(&job->file) != 0)
+        return 1;
     snprintf(path, sizeof path, "%s" REHEARSAL, job->file.real);
     const int rc = config_file_write(&job->file, REHEARSAL, text) != 0 ||
                    job->driver->try_file(job->context, path,
