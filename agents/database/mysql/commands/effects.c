@@ -206,6 +206,40 @@ static void judge_losses(struct mysql_conn *conn,
                    mysql_conn_text(conn, "Value"));
 }
 
+/* The server does not record with which values it has built a FULLTEXT index. */
+static void judge_indexes(struct mysql_conn *conn,
+                          struct config_setting *setting)
+{
+    const bool innodb =
+        config_task_matches("innodb_ft_m??_token_size", setting->name);
+
+    if ((!innodb && !config_task_matches("ft_@(m??_word_len|stopword_file)",
+                                         setting->name)) ||
+        (setting->value != NULL &&
+         strcmp(setting->value, buf_text(&setting->running)) == 0))
+        return;
+    if (mysql_conn_exec(
+            conn,
+            "SELECT GROUP_CONCAT(DISTINCT table_schema, '.', table_name ORDER "
+            "BY table_schema, table_name SEPARATOR ', ') AS names FROM "
+            "information_schema.statistics WHERE index_type = 'FULLTEXT' AND "
+            "table_schema <> 'mysql' AND (table_schema, table_name) IN (SELECT "
+            "table_schema, table_name FROM information_schema.tables WHERE "
+            "engine %s 'InnoDB')",
+            innodb ? "=" : "<>") &&
+        *mysql_conn_text(conn, "names") != '\0')
+        buf_printf(&setting->warning,
+                   "%s no longer fits the existing FULLTEXT indexes, so %s. "
+                   "After the restart, run %s on the primary for each of: %s.",
+                   setting->name,
+                   innodb ? "searches miss rows"
+                          : "searches miss rows, and writes can mark a table "
+                            "as crashed",
+                   innodb ? "ALTER TABLE name FORCE"
+                          : "REPAIR TABLE name QUICK",
+                   mysql_conn_text(conn, "names"));
+}
+
 /* The agent's own sessions have no limit. */
 static void judge_time_limit(struct config_setting *setting)
 {
@@ -243,6 +277,7 @@ static void judge_value(const struct mysql_session *session,
     judge_choices(session->conn, setting);
     judge_access(session->conn, setting);
     judge_losses(session->conn, setting);
+    judge_indexes(session->conn, setting);
     judge_time_limit(setting);
     if (config_task_matches("@(tmpdir|log_error|*_log_file|log_slow_query_file|"
                             "server_audit_file_path|sql_error_log_filename)",
@@ -326,6 +361,8 @@ void mysql_effects_judge(const struct mysql_session *session,
         refuse_persisted(setting);
     else if (setting->value != NULL)
         judge_value(session, setting);
+    else if (strcmp(setting->name, "ft_stopword_file") == 0)
+        judge_indexes(session->conn, setting);
     else if (config_task_matches("plugin_load?(_add)", setting->name))
         buf_printf(&setting->warning,
                    "The plugins of these lines no longer load, unless they "
