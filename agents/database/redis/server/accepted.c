@@ -186,9 +186,10 @@ static bool is_refused(void *files)
     else if (*config->values[REDIS_SET_REQUIREPASS] == '\0' &&
              !ocf_given(ocf, REDIS_PASSWD_FILE) &&
              strcasecmp(config->values[REDIS_SET_PROTECTED], "yes") == 0)
+        /* hotwarm config hides what follows the name of a secret. */
         redis_rehearsal_reject(rehearsal, "protected-mode",
-                               "set requirepass (or protected-mode no), or no "
-                               "other node can connect");
+                               "no other node could connect: set "
+                               "protected-mode no, or set requirepass");
     return *rehearsal->fault != '\0';
 }
 
