@@ -4,6 +4,7 @@ agent_names = balancer replica service vip
 agentdir = $(pkglibexecdir)
 agent_PROGRAMS = agents/agent
 dist_agent_SCRIPTS = agents/database/server/hotwarm-unit
+dist_agent_SCRIPTS += agents/database/backup/hotwarm-backup agents/database/backup/hotwarm-backup-restore
 
 # Each database of kinds.def adds to these lists.
 driver_sources =
@@ -160,6 +161,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/rules/provenance.c agents/database/rules/provenance.h \
 	agents/database/server/unit.c agents/database/server/unit.h \
 	agents/database/server/unmanaged.c agents/database/server/unmanaged.h \
+	agents/database/backup/backup.c agents/database/backup/backup.h \
 	agents/database/routing/http_check.c agents/database/routing/http_check.h \
 	agents/database/actions/hotwarm_check.c agents/database/actions/hotwarm_check.h \
 	agents/database/routing/role_command.c agents/database/routing/role_command.h \

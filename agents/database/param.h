@@ -41,6 +41,10 @@ enum database_param {
     DATABASE_SITE_SECRET,
     DATABASE_SITE_PORT,
     DATABASE_SITE_STANDBY,
+    DATABASE_BACKUP_EVERY,
+    DATABASE_BACKUP_HOUR,
+    DATABASE_BACKUP_KEEP,
+    DATABASE_BACKUP_TEST_EVERY,
     DATABASE_PARAMS
 };
 
@@ -158,6 +162,11 @@ static inline bool database_param_mode_is_pending(void)
         .allowed = "an absolute path", .shortdesc = (SHORT),                   \
         .longdesc = (LONG)                                                     \
     }
+
+#define DATABASE_PARAM_BACKUP_REPOSITORY                                       \
+    DATABASE_PARAM_PATH("backup_repository", OCF_RELOADABLE, NULL,             \
+                        "Directory with this database's backups",              \
+                        "hotwarm backup sets it. All nodes must share it.")
 
 /* What another agent needs, and this one does not; LONG explains why. */
 #define DATABASE_PARAM_UNUSED(NAME, FALLBACK, LONG)                            \

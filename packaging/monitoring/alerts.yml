@@ -222,6 +222,14 @@ groups:
           summary: "{{ $labels.group }} has {{ if gt $value 1e9 }}no backup{{ else }}had no backup for {{ $value | humanizeDuration }}{{ end }}."
           description: "Type: hotwarm backup {{ $labels.group }} run"
 
+      - alert: HotwarmArchiveBehind
+        expr: time() - max by (job, group) (hotwarm_database_restorable_until_timestamp_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last {{ $value | humanizeDuration }} of {{ $labels.group }} cannot be restored."
+          description: "Type: hotwarm status {{ $labels.group }}"
+
       - alert: HotwarmRestoreUntested
         expr: time() - max by (job, group) (hotwarm_database_backup_tested_timestamp_seconds) > 35 * 86400
         for: 15m

@@ -90,8 +90,59 @@ int backup_await_primary(struct backup *backup)
                           name);
 }
 
+/* One on which backups fail comes last. */
+static void find_standby(const struct backup *backup,
+                         char node[RECORD_NAME_BYTES])
+{
+    struct group now;
+
+    group_read_now(&now, backup->order.call, backup->order.name, false);
+    TREE_EACH (member, now.tree, "members") {
+        if (tree_get_flag(member, "sound") && !tree_has(member, "delay_s") &&
+            !tree_is(member, "node", backup->primary) &&
+            (strcmp(node, backup->primary) == 0 ||
+             !tree_has(member, "backup_failure")))
+            snprintf(node, RECORD_NAME_BYTES, "%s",
+                     tree_get_text(member, "node"));
+    }
+    group_free(&now);
+}
+
+const char *backup_choose_worker(struct backup *backup)
+{
+    static char node[RECORD_NAME_BYTES];
+
+    snprintf(node, sizeof node, "%s", backup->primary);
+    if (!backup->pgbackrest)
+        find_standby(backup, node);
+    return node;
+}
+
 int backup_run(struct backup *backup, const char *mode)
 {
     backup->order.timeout_s = BACKUP_LONG_S;
-    return BACKUP_TASK(backup, backup->primary, "backup-run", mode);
+    return BACKUP_TASK(backup, backup_choose_worker(backup), "backup-run",
+                       mode);
+}
+
+char *backup_repository(const struct backup *backup)
+{
+    const char *given = backup->given[BACKUP_REPOSITORY],
+               *stanza = backup->given[BACKUP_STANZA],
+               *old = cluster_parameter(backup->order.resource,
+                                        "backup_repository"),
+               *slash = strrchr(old, '/');
+    const char *directory = given != NULL   ? given
+                            : slash != NULL ? old
+                                            : BACKUP_DIRECTORY;
+    size_t len = directory == old ? (size_t)(slash - old) : strlen(directory);
+    struct buf path = {0};
+
+    while (len > 0 && directory[len - 1] == '/')
+        len--;
+    buf_printf(&path, "%.*s/%s", (int)len, directory,
+               stanza != NULL  ? stanza
+               : slash != NULL ? slash + 1
+                               : backup->order.name);
+    return buf_text(&path);
 }

@@ -1,7 +1,7 @@
 /* backup: what the actions of `hotwarm backup` share.
  *
  * WHAT
- *   The nodes do the work (agents/database/pgsql/copy/backup.h). The result: schemas/api/backup.rng.
+ *   The nodes do the work (agents/database/backup/backup.h). The result: schemas/api/backup.rng.
  *   Functions that return int return an exit code, and have printed the error.
  */
 #ifndef HOTWARM_TOOLS_BACKUP_H
@@ -18,6 +18,7 @@ enum backup_option {
     BACKUP_KEEP,
     BACKUP_EVERY,
     BACKUP_HOUR,
+    BACKUP_TEST_EVERY,
     BACKUP_BARE,
     BACKUP_LONG,
     BACKUP_FULL,
@@ -27,11 +28,15 @@ enum backup_option {
     BACKUP_OPTIONS
 };
 
+#define BACKUP_DIRECTORY "/var/backups/hotwarm"
+
 enum { BACKUP_TEXT_BYTES = 600, BACKUP_LONG_S = 7 * 86400 };
 
 struct backup {
     const char *const *given; /* by enum backup_option */
     struct order order;
+    bool
+        pgbackrest; /* else the repository is the parameter backup_repository */
     struct group group;              /* as the command found it */
     char primary[RECORD_NAME_BYTES]; /* "": none takes writes */
     char target[BACKUP_TIME_BYTES];
@@ -60,8 +65,15 @@ void backup_take(const struct backup *backup, const char *name);
 /* Waits until a node takes writes, and sets `primary`. */
 int backup_await_primary(struct backup *backup);
 
-/* Has the primary take a backup: `mode` is that of the task backup-run. */
+/* The node that takes a backup now: a standby, unless there is none, or pgBackRest needs the primary. It lasts
+ * until the next call. */
+const char *backup_choose_worker(struct backup *backup);
+
+/* Has that node take a backup: `mode` is that of the task backup-run. */
 int backup_run(struct backup *backup, const char *mode);
+
+/* Without pgBackRest: the repository that --repository, --stanza and the parameter name together. The caller frees it. */
+char *backup_repository(const struct backup *backup);
 
 /* The actions. The second one is also `test`, which has no --to. */
 int backup_setup(struct backup *backup);

@@ -19,17 +19,20 @@ static const struct usage_option options[BACKUP_OPTIONS] = {
     [BACKUP_REPOSITORY] = {.name = "repository",
                            .value = "DIR",
                            .text =
-                               "A directory that all nodes share, in place "
-                               "of repo1-path in pgbackrest.conf. restore and "
+                               "A directory that all nodes share. Without it: "
+                               "the one in use, or " BACKUP_DIRECTORY
+                               ". For PostgreSQL, it replaces "
+                               "repo1-path in pgbackrest.conf, and restore and "
                                "test also take repo2, and so on."},
     [BACKUP_STANZA] = {.name = "stanza",
                        .value = "NAME",
-                       .text = "pgBackRest's name of the database. Without "
+                       .text = "The database's name in the repository. Without "
                                "it: the one in use, or the resource's."},
     [BACKUP_KEEP] = {.name = "keep",
                      .value = "N",
                      .text = "setup: how many full backups are kept. Without "
-                             "it: 2, or as many as are kept now.",
+                             "it: as many as are kept now, or 2 for PostgreSQL "
+                             "and 7 for others.",
                      .low = 1,
                      .high = 9999},
     [BACKUP_EVERY] = {.name = "every",
@@ -42,6 +45,11 @@ static const struct usage_option options[BACKUP_OPTIONS] = {
                      .text = "setup: the local time from which that counts.",
                      .fallback = "2",
                      .high = 23},
+    [BACKUP_TEST_EVERY] = {.name = "test-every",
+                           .value = "DAYS",
+                           .text = "setup: the time between tests of a "
+                                   "restore; 0: no timer. Without it: as now.",
+                           .high = 35},
     [BACKUP_BARE] = {.name = "without-redundancy",
                      .text = "setup: as for restart; two nodes need it."},
     [BACKUP_LONG] = {.name = "long-statements",
@@ -67,10 +75,18 @@ static int run(struct backup *backup)
                full = backup->given[BACKUP_FULL] != NULL;
     int code = COMMAND_GOOD;
 
-    tree_string(backup->result, "node", backup->primary);
+    tree_string(backup->result, "node", backup_choose_worker(backup));
+    const char *node = tree_get_text(backup->result, "node");
+
+    if (!backup->pgbackrest &&
+        !tree_has(order->parameters, "backup_repository"))
+        return report_failure(
+            COMMAND_UNSAFE,
+            "%s has no repository: type hotwarm backup %s setup", order->name,
+            order->name);
     backup->order.timeout_s = BACKUP_LONG_S;
     if (checks || full)
-        code = BACKUP_TASK(backup, backup->primary, "backup-run", "check",
+        code = BACKUP_TASK(backup, node, "backup-run", "check",
                            full ? "full" : NULL);
     if (code != COMMAND_GOOD)
         return code;
@@ -78,11 +94,11 @@ static int run(struct backup *backup)
         !confirm_on_terminal(order->call, order->name))
         return COMMAND_UNSAFE;
     if (!checks)
-        code = backup_run(backup, full ? "full" : "auto");
+        code = BACKUP_TASK(backup, node, "backup-run", full ? "full" : "auto");
     backup_take(backup, "label");
     if (tree_has(backup->result, "label"))
         tree_text(backup->result, "summary", "%s has taken the backup %s.",
-                  backup->primary, backup_answer(backup, "label"));
+                  node, backup_answer(backup, "label"));
     return code;
 }
 
@@ -90,16 +106,17 @@ static const struct action {
     const char *name, *options;
     bool needs_primary;
     int (*run)(struct backup *backup);
-} actions[] = {{"setup",
-                "check repository stanza keep every hour without-redundancy "
-                "long-statements",
-                true, backup_setup},
-               {"run", "check full", true, run},
-               {"test", "check repository stanza node", false, backup_restore},
-               {"restore", "check repository stanza node to replace", false,
-                backup_restore},
-               {"discard", "check", false, backup_discard},
-               {0}};
+} actions[] = {
+    {"setup",
+     "check repository stanza keep every hour test-every without-redundancy "
+     "long-statements",
+     true, backup_setup},
+    {"run", "check full", true, run},
+    {"test", "check repository stanza node", false, backup_restore},
+    {"restore", "check repository stanza node to replace", false,
+     backup_restore},
+    {"discard", "check", false, backup_discard},
+    {0}};
 
 static int check_line(struct backup *backup, const struct action *action)
 {
@@ -129,11 +146,12 @@ static int check_line(struct backup *backup, const struct action *action)
         path = NULL;
     if (path != NULL && (strlen(path) >= COMMAND_DIR_BYTES || *path != '/' ||
                          fnmatch("*[!-A-Za-z0-9_./+@:]*", path, 0) == 0))
-        return report_failure(COMMAND_USAGE,
-                              "--repository must be an absolute path of "
-                              "letters, digits and -_.+@:; set any other in "
-                              "/etc/pgbackrest.conf. restore and test also "
-                              "take a name from there, such as repo2");
+        return report_failure(
+            COMMAND_USAGE,
+            "--repository must be an absolute path of "
+            "letters, digits and -_.+@:; for PostgreSQL, set any other in "
+            "/etc/pgbackrest.conf. restore and test also "
+            "take a name from there, such as repo2");
     if (stanza != NULL &&
         (strlen(stanza) > STANZA_BYTES ||
          fnmatch("[A-Za-z0-9_]*([-A-Za-z0-9_.])", stanza, FNM_EXTMATCH)))
@@ -186,6 +204,24 @@ static int act(struct backup *backup, const struct action *action)
     return code;
 }
 
+static int check_resource(struct backup *backup, const json_t *resource)
+{
+    const char *path = backup->given[BACKUP_REPOSITORY];
+
+    backup->pgbackrest = tree_is(resource, "agent", "pgsql");
+    if (!backup->pgbackrest && !tree_is(resource, "agent", "mysql") &&
+        !tree_is(resource, "agent", "redis"))
+        return report_failure(COMMAND_USAGE,
+                              "the command is for a database; see hotwarm "
+                              "snapshot for a replica group");
+    if (!backup->pgbackrest && path != NULL && *path != '/')
+        return report_failure(COMMAND_USAGE,
+                              "--repository is '%s', but must be an absolute "
+                              "path: only PostgreSQL has named repositories",
+                              path);
+    return COMMAND_GOOD;
+}
+
 static int backup_command_run(const struct call *call)
 {
     struct backup backup = {.given = call->given};
@@ -200,12 +236,8 @@ static int backup_command_run(const struct call *call)
     json_t *cluster = cluster_read();
     int code = cluster_find_resource(cluster, call->words[0], &resource);
 
-    if (code == COMMAND_GOOD && !tree_is(resource, "agent", "pgsql"))
-        code = report_failure(COMMAND_USAGE,
-                              "the command is for PostgreSQL; see "
-                              "docs/servers/mariadb-data.md or "
-                              "docs/servers/redis.md of the manual, or "
-                              "hotwarm snapshot for a replica group");
+    if (code == COMMAND_GOOD)
+        code = check_resource(&backup, resource);
     if (code == COMMAND_GOOD) {
         code = order_open(&backup.order, call, cluster, resource,
                           action->run == backup_setup ? "backup" : "restore");
@@ -222,13 +254,14 @@ static int backup_command_run(const struct call *call)
 const struct command command_backup = {
     .name = "backup",
     .words = "RESOURCE ACTION",
-    .summary = "Backs up and restores a PostgreSQL database with pgBackRest. "
+    .summary = "Backs up and restores a database. "
                "ACTION is setup, run, test, restore or discard.",
     .details =
-        "setup turns on the WAL archive, which restarts the servers in turn, "
-        "and takes a backup. The primary then takes one every day: a full one "
-        "each week, else a differential one. run takes one now. test restores "
-        "the latest state, and checks it with pg_amcheck.\n\n"
+        "setup takes a backup, and has one taken every day. It turns on the "
+        "archive of PostgreSQL's WAL, which restarts the servers in turn, "
+        "or that of MariaDB's and MySQL's binary log. run takes a backup now. "
+        "test restores "
+        "the latest state, and checks it.\n\n"
         "restore starts a read-only copy beside the database, and discard "
         "deletes it. With --replace, the database restarts with that copy, "
         "after you type the name of the resource or give it with --confirm. "

@@ -5,6 +5,7 @@
  *
  * Its notes: node, target, stanza, and after the swap kept and author, which identifies the restored data. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -209,8 +210,11 @@ static bool is_restored(const struct order *order,
                         const struct position *position)
 {
     for (size_t i = 0; i < position->count; i++) {
-        if (strcmp(strchrnul(position->parts[i].author, '-'),
-                   order_noted(order, "author")) == 0)
+        const char *author = position->parts[i].author,
+                   *noted = order_noted(order, "author");
+
+        /* PostgreSQL's comes without the origin. */
+        if (strcmp(*noted == '-' ? strchrnul(author, '-') : author, noted) == 0)
             return true;
     }
     return false;
@@ -341,19 +345,22 @@ static bool is_elsewhere(const struct backup *backup)
 static void warn(const struct backup *backup, const char *node)
 {
     const struct order *order = &backup->order;
+    const char *others = backup->pgbackrest
+                             ? ", and without replication slots and the rows "
+                               "of unlogged tables. Its subscriptions "
+                               "are disabled, because they do not get the "
+                               "discarded changes again, and its "
+                               "subscribers keep them: copy those tables anew"
+                             : ". Replicas outside the cluster need a new copy";
 
     text_paragraph(
         TEXT_BAD, "Loss: ",
         "%s then restarts without all later commits, also those made "
-        "during the restore, and without "
-        "replication slots and the rows of unlogged tables. Its subscriptions "
-        "are disabled, because they do not get the discarded changes again, "
-        "and its "
-        "subscribers keep them: copy those tables anew. Until a "
+        "during the restore%s. Until a "
         "standby has the restored data, there is no redundancy, "
         "and with sync_strict writes wait. Delayed standbys and a second "
         "site need them too. %s keeps its old data.",
-        order->name, node);
+        order->name, others, node);
     if (is_elsewhere(backup))
         text_paragraph(TEXT_BAD, "Warning: ",
                        "This writes to the repository. If the backups are of "
@@ -380,15 +387,22 @@ static int replace(struct backup *backup, const char *node, bool swapped)
         return COMMAND_FAILED;
     text_plain("%s has its primary on %s.", order->name, backup->primary);
     const char *stanza = backup->given[BACKUP_STANZA];
+    const char *repository =
+        backup->pgbackrest ? NULL : backup->given[BACKUP_REPOSITORY];
     const bool is_set_up = tree_has(order->parameters, "backup_every");
 
     /* --repository and --stanza name only where the data came from. */
-    tree_string(order->parameters, "restore_command",
-                cluster_parameter(order->resource, "restore_command"));
+    const char *place =
+        backup->pgbackrest ? "restore_command" : "backup_repository";
+
+    tree_string(order->parameters, place,
+                cluster_parameter(order->resource, place));
     /* A full one would expire the backups that a second try needs. */
     if (!is_set_up || backup_run(backup, "diff") != COMMAND_GOOD)
-        tree_text(backup->result, "command", "hotwarm backup %s %s%s%s",
+        tree_text(backup->result, "command", "hotwarm backup %s %s%s%s%s%s",
                   order->name, is_elsewhere(backup) ? "setup" : "run",
+                  repository != NULL ? " --repository " : "",
+                  repository != NULL ? repository : "",
                   stanza != NULL ? " --stanza " : "",
                   stanza != NULL ? stanza : "");
     tree_text(backup->result, "summary",
@@ -419,11 +433,15 @@ static int restore_beside(struct backup *backup, const char *node)
         return code;
     }
     backup_take(backup, "socket");
-    tree_number(result, "port", 5432);
+    tree_number(result, "port", backup->pgbackrest ? 5432 : 0);
     tree_text(result, "summary",
               "a read-only copy runs on %s, until you type hotwarm backup %s "
               "discard. To connect, type there:",
               node, backup->order.name);
+    if (!backup->pgbackrest) {
+        tree_string(result, "command", backup_answer(backup, "connect"));
+        return code;
+    }
     tree_text(result, "command", "runuser -u %s -- psql -h %s -p 5432 %s%s",
               *user != '\0' ? user : "postgres",
               tree_get_text(result, "socket"),
@@ -445,6 +463,26 @@ static void add_option(struct order *order, const char *name, const char *value)
                   value);
 }
 
+/* Tells the nodes' tasks where the backups are. */
+static void name_repository(struct backup *backup)
+{
+    struct order *order = &backup->order;
+    const char *repository = backup->given[BACKUP_REPOSITORY];
+
+    if (!backup->pgbackrest) {
+        char *path = backup_repository(backup);
+
+        tree_string(order->parameters, "backup_repository", path);
+        free(path);
+        return;
+    }
+    add_option(order, "stanza", backup->given[BACKUP_STANZA]);
+    if (repository != NULL && *repository != '/')
+        add_option(order, "repo", repository + strlen("repo"));
+    else
+        add_option(order, "repo1-path", repository);
+}
+
 int backup_restore(struct backup *backup)
 {
     struct order *order = &backup->order;
@@ -460,11 +498,7 @@ int backup_restore(struct backup *backup)
                given_text(backup, BACKUP_STANZA)) == 0;
 
     tree_string(backup->result, "target", backup->target);
-    add_option(order, "stanza", backup->given[BACKUP_STANZA]);
-    if (repository != NULL && *repository != '/')
-        add_option(order, "repo", repository + strlen("repo"));
-    else
-        add_option(order, "repo1-path", repository);
+    name_repository(backup);
     /* Another order may need a primary to finish. */
     order->overrides = *backup->primary == '\0';
     if (code == COMMAND_GOOD && replaces)
@@ -479,7 +513,10 @@ int backup_restore(struct backup *backup)
                               "%s has an older hotwarm, which cannot restore "
                               "from %s; upgrade it, or choose another --node",
                               node, repository);
-    if (!swapped)
+    if (!swapped && tree_is(order->resource, "agent", "redis"))
+        text_plain("%s restores the dump %s.", node,
+                   tree_get_text(backup->result, "label"));
+    else if (!swapped)
         text_plain("%s restores the backup %s, and replays the archive to %s.",
                    node, tree_get_text(backup->result, "label"),
                    backup->target);

@@ -1,5 +1,6 @@
 /* hotwarm backup setup: checks the repository on all nodes, and turns on the archive and the timer. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "tools/backup/backup.h"
@@ -48,11 +49,11 @@ static int check_nodes(struct backup *backup)
     return code == COMMAND_GOOD ? code : COMMAND_UNSAFE;
 }
 
-static int make_plan(struct backup *backup, struct plan *plan)
+static int plan_pgbackrest(struct backup *backup, struct plan *plan)
 {
     struct order *order = &backup->order;
     const char *const *given = backup->given;
-    char every[32], stanza[BACKUP_TEXT_BYTES];
+    char stanza[BACKUP_TEXT_BYTES];
 
     if (BACKUP_TASK(backup, backup->primary, "backup-commands",
                     given[BACKUP_REPOSITORY] != NULL ? given[BACKUP_REPOSITORY]
@@ -75,20 +76,77 @@ static int make_plan(struct backup *backup, struct plan *plan)
     choose(order, plan, "backup_keep", given[BACKUP_KEEP], "");
     const int code = check_nodes(backup);
 
-    snprintf(every, sizeof every, "%uh",
-             (unsigned)command_number(order->call, BACKUP_EVERY));
-    choose(order, plan, "backup_every",
-           given[BACKUP_EVERY] != NULL ? every : NULL, every);
-    choose(order, plan, "backup_hour", given[BACKUP_HOUR], "");
     choose(order, plan, "backup_keep", given[BACKUP_KEEP],
            backup_answer(backup, "keep"));
     if (strcmp(backup_answer(backup, "archive_timeout"), "0") == 0 ||
         *order_noted(order, "timeout") != '\0')
         plan->settings[2] = "archive_timeout=5min";
+    return code;
+}
+
+/* Only the primary is asked whose backups a repository has, and only if it is not the one in use. */
+static int plan_directory(struct backup *backup, struct plan *plan)
+{
+    struct order *order = &backup->order;
+    const char *old = cluster_parameter(order->resource, "backup_repository");
+    char *path = backup_repository(backup), text[2 * BACKUP_TEXT_BYTES];
+
+    choose(order, plan, "backup_repository", path, "");
+    choose(order, plan, "backup_keep", backup->given[BACKUP_KEEP], "7");
+    free(path);
+    const bool is_new = tree_has(plan->changes, "backup_repository");
+
+    if (check_nodes(backup) != COMMAND_GOOD ||
+        (is_new && BACKUP_TASK(backup, backup->primary, "backup-check",
+                               backup->token, "new") != COMMAND_GOOD))
+        return COMMAND_UNSAFE;
+    plan->asks = is_new && backup_warn_of(backup, "exposes");
+    if (!is_new || *old == '\0')
+        return COMMAND_GOOD;
+    snprintf(text, sizeof text,
+             "The present backups stay where they are, but are not continued "
+             "and no longer expire. To restore an "
+             "earlier time than now, you must then add --stanza %s "
+             "--repository %.*s",
+             strrchr(old, '/') + 1, (int)(strrchr(old, '/') - old), old);
+    backup_warn(backup, backup->primary, text);
+    plan->asks = true;
+    return COMMAND_GOOD;
+}
+
+static int make_plan(struct backup *backup, struct plan *plan)
+{
+    struct order *order = &backup->order;
+    const char *const *given = backup->given;
+    const int code = backup->pgbackrest ? plan_pgbackrest(backup, plan)
+                                        : plan_directory(backup, plan);
+    char every[32];
+
+    snprintf(every, sizeof every, "%uh",
+             (unsigned)command_number(order->call, BACKUP_EVERY));
+    choose(order, plan, "backup_every",
+           given[BACKUP_EVERY] != NULL ? every : NULL, every);
+    choose(order, plan, "backup_hour", given[BACKUP_HOUR], "");
+    if (given[BACKUP_TEST_EVERY] != NULL) {
+        snprintf(every, sizeof every, "%uh",
+                 24 * (unsigned)command_number(order->call, BACKUP_TEST_EVERY));
+        choose(order, plan, "backup_test_every", every, "");
+    }
     if (code == COMMAND_GOOD && backup_warn_of(backup, "shortens"))
         plan->asks = true;
     BACKUP_TASK(backup, backup->primary, "backup-probe");
     return code;
+}
+
+static bool would_restart(const struct setup_cib *cib, const char *resource,
+                          json_t *changes)
+{
+    for (void *at = json_object_iter(changes); at != NULL;
+         at = json_object_iter_next(changes, at)) {
+        if (setup_cib_would_restart(cib, resource, json_object_iter_key(at)))
+            return true;
+    }
+    return false;
 }
 
 static int set_parameters(const struct order *order, json_t *changes)
@@ -100,8 +158,7 @@ static int set_parameters(const struct order *order, json_t *changes)
 
     if (cib == NULL)
         command_error("Pacemaker does not answer; type the command again");
-    else if (tree_has(changes, "restore_command") &&
-             setup_cib_would_restart(cib, order->name, "restore_command"))
+    else if (would_restart(cib, order->name, changes))
         command_error("an older hotwarm has started the servers; type hotwarm "
                       "restart %s, and then this command again",
                       order->name);
@@ -123,14 +180,9 @@ static void await_report(const struct order *order)
     group_free(&group);
 }
 
-static int apply(struct backup *backup, const struct plan *plan)
+static int turn_on_archive(struct backup *backup, const struct plan *plan)
 {
     struct order *order = &backup->order;
-
-    if (plan->asks && !confirm_on_terminal(order->call, order->name))
-        return COMMAND_UNSAFE;
-    if (BACKUP_TASK(backup, backup->primary, "backup-create"))
-        return COMMAND_FAILED;
     /* Only a stanza shows whether each node has the repository's key. */
     int code = check_nodes(backup);
 
@@ -147,6 +199,22 @@ static int apply(struct backup *backup, const struct plan *plan)
     if (*order_noted(order, "config-id") == '\0' &&
         order_finish(order) != COMMAND_GOOD)
         return COMMAND_FAILED;
+    return code;
+}
+
+static int apply(struct backup *backup, const struct plan *plan)
+{
+    struct order *order = &backup->order;
+    int code = COMMAND_GOOD;
+
+    if (plan->asks && !confirm_on_terminal(order->call, order->name))
+        return COMMAND_UNSAFE;
+    if (BACKUP_TASK(backup, backup->primary, "backup-create"))
+        return COMMAND_FAILED;
+    if (backup->pgbackrest)
+        code = turn_on_archive(backup, plan);
+    else if (json_object_size(plan->changes) > 0)
+        code = set_parameters(order, plan->changes);
     if (code != COMMAND_GOOD)
         return code;
     if (backup_await_primary(backup) || backup_run(backup, "first"))
@@ -154,9 +222,14 @@ static int apply(struct backup *backup, const struct plan *plan)
     backup_take(backup, "label");
     await_report(order);
     tree_text(backup->result, "summary",
-              "%s archives its WAL, and has the backup %s (backup_every=%s). "
+              "%s %shas the backup %s (backup_every=%s). "
               "%sNow try a restore:",
-              order->name, backup_answer(backup, "label"),
+              order->name,
+              backup->pgbackrest ? "archives its WAL, and "
+              : tree_is(order->resource, "agent", "mysql")
+                  ? "archives its binary log, and "
+                  : "",
+              backup_answer(backup, "label"),
               tree_get_text(order->parameters, "backup_every"),
               tree_has(order->parameters, "site_nodes")
                   ? "The other site needs its own setup once it is active. "
@@ -175,9 +248,10 @@ int backup_setup(struct backup *backup)
 
     if (code == COMMAND_GOOD)
         code = make_plan(backup, &plan);
-    if (code == COMMAND_GOOD)
-        code = checks ? config_change_settings(order, plan.settings, true)
-                      : apply(backup, &plan);
+    if (code == COMMAND_GOOD && !checks)
+        code = apply(backup, &plan);
+    else if (code == COMMAND_GOOD && backup->pgbackrest)
+        code = config_change_settings(order, plan.settings, true);
     json_decref(plan.changes);
     return code;
 }

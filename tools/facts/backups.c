@@ -21,6 +21,28 @@ void backups_take(json_t *tree, const char *line)
     }
 }
 
+void backups_take_range(json_t *tree, const char *line)
+{
+    char *rest;
+    const uint64_t from_ms = 1000 * (strtoull(line, &rest, 10) & UINT32_MAX);
+    const uint64_t until_ms = 1000 * (strtoull(rest, NULL, 10) & UINT32_MAX);
+
+    if (until_ms <= tree_get_number(tree, "restorable_until_ms"))
+        return;
+    tree_number(tree, "restorable_from_ms", from_ms);
+    tree_number(tree, "restorable_until_ms", until_ms);
+}
+
+/* As --to takes it. */
+static const char *moment(const json_t *tree, const char *key, char text[32])
+{
+    const time_t at = (time_t)(tree_get_number(tree, key) / 1000);
+    struct tm utc;
+
+    strftime(text, 32, "%F %T+00", gmtime_r(&at, &utc));
+    return text;
+}
+
 static const char *age(const json_t *tree, const char *key, char text[32])
 {
     const uint64_t at = tree_get_number(tree, key) / 1000,
@@ -44,6 +66,10 @@ void backups_print(const json_t *tree)
         printf("\nLast backup: %s. Last tested restore: %s.\n",
                age(tree, "backup_at_ms", taken),
                age(tree, "backup_tested_ms", tested));
+    if (tree_has(tree, "restorable_until_ms"))
+        printf("Restorable: from %s to %s.\n",
+               moment(tree, "restorable_from_ms", taken),
+               moment(tree, "restorable_until_ms", tested));
     TREE_EACH (member, tree, "members") {
         if (tree_has(member, "backup_failure"))
             text_paragraph(TEXT_BAD, "! ", "Backups fail on %s: %s",

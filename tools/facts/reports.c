@@ -337,6 +337,8 @@ static void take_details(const struct group *group, json_t *member,
     }
     if (first_line(text, "backup", value))
         backups_take(group->tree, value);
+    if (first_line(text, "restorable", value))
+        backups_take_range(group->tree, value);
     if (first_line(text, "lag_bytes", value))
         set_figure(member, "lag_bytes", strtoll(value, NULL, 10));
     for (const char *rest = text; tree_is(member, "role", "promoted") &&

@@ -7,6 +7,7 @@
 #include "agents/database/mysql/commands/upgrade.h"
 #include "agents/database/mysql/copy/adoption.h"
 #include "agents/database/mysql/copy/copy.h"
+#include "agents/database/mysql/copy/repository.h"
 #include "agents/database/mysql/driver.h"
 #include "agents/database/mysql/replication/status.h"
 #include "agents/database/mysql/report/inventory.h"
@@ -210,7 +211,8 @@ static enum database_takeover take_over(void *context)
 }
 
 static const struct order_task *const orders[] = {
-    mysql_reconfigure_tasks, mysql_upgrade_tasks, drill_tasks, NULL};
+    mysql_reconfigure_tasks, mysql_upgrade_tasks, mysql_repository_tasks,
+    drill_tasks, NULL};
 
 static const struct database_kind kind = {
     .driver = &mysql_driver,

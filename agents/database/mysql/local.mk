@@ -8,6 +8,13 @@ dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-copy-clone
 dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-copy-swap
 dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-copy-browse
 dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-mariadb-upgrade
+dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-backup-mariadb
+dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-backup-archive
+agent_PROGRAMS += hotwarm-binlog
+hotwarm_binlog_SOURCES = agents/database/mysql/copy/hotwarm_binlog.c \
+	agents/database/mysql/copy/gtid_ranges.c agents/database/mysql/copy/gtid_ranges.h \
+	agents/database/mysql/copy/log_reader.c agents/database/mysql/copy/log_reader.h
+hotwarm_binlog_LDADD = libusage.a libpure.a
 agent_PROGRAMS += hotwarm-copy
 hotwarm_copy_SOURCES = agents/database/mysql/copy/hotwarm_copy.c
 hotwarm_copy_LDADD = libusage.a $(OPENSSL_LIBS)
@@ -31,6 +38,7 @@ driver_sources += \
 	agents/database/mysql/copy/install.c agents/database/mysql/copy/install.h \
 	agents/database/mysql/copy/kept_writes.c agents/database/mysql/copy/kept_writes.h \
 	agents/database/mysql/copy/myisam.c agents/database/mysql/copy/myisam.h \
+	agents/database/mysql/copy/repository.c agents/database/mysql/copy/repository.h \
 	agents/database/mysql/driver.c agents/database/mysql/driver.h \
 	agents/database/mysql/replication/crash_marker.c agents/database/mysql/replication/crash_marker.h \
 	agents/database/mysql/replication/events.c agents/database/mysql/replication/events.h \

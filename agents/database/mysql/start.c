@@ -12,6 +12,7 @@
 
 #include "agents/common/argv.h"
 #include "agents/common/launch.h"
+#include "agents/database/backup/backup.h"
 #include "agents/database/mysql/copy/copy.h"
 #include "agents/database/mysql/copy/install.h"
 #include "agents/database/mysql/copy/myisam.h"
@@ -195,6 +196,7 @@ static void add_replication_options(const struct database *database, bool mysql,
         argv_add(argv, "--rpl-semi-sync-slave-enabled=%d", cut);
         argv_add(argv, "--ignore-db-dirs=%s", MYSQL_COPY_DIRECTORY);
         argv_add(argv, "--ignore-db-dirs=%s", MYSQL_COPY_KEPT);
+        argv_add(argv, "--ignore-db-dirs=%s", BACKUP_COPY);
         argv_add(argv, "--ignore-db-dirs=lost+found");
     }
 }

@@ -15,6 +15,7 @@
 #include "agents/database/redis/commands/reconfigure.h"
 #include "agents/database/redis/commands/upgrade.h"
 #include "agents/database/redis/copy/old_data.h"
+#include "agents/database/redis/copy/repository.h"
 #include "agents/database/redis/driver.h"
 #include "agents/database/redis/replication/status.h"
 #include "agents/database/redis/report/inventory.h"
@@ -117,7 +118,8 @@ static const char *clash(const struct ocf *ocf, size_t *param)
 }
 
 static const struct order_task *const orders[] = {
-    redis_reconfigure_tasks, redis_upgrade_tasks, drill_tasks, NULL};
+    redis_reconfigure_tasks, redis_upgrade_tasks, redis_repository_tasks,
+    drill_tasks, NULL};
 
 static const struct database_kind kind = {
     .driver = &redis_driver,

@@ -1,6 +1,7 @@
 # ocf:hotwarm:redis
 
 agent_names += redis
+dist_agent_SCRIPTS += agents/database/redis/scripts/hotwarm-backup-redis
 
 driver_sources += \
 	agents/database/redis/agent.c \
@@ -10,6 +11,7 @@ driver_sources += \
 	agents/database/redis/commands/upgrade.c agents/database/redis/commands/upgrade.h \
 	agents/database/redis/copy/copy.c agents/database/redis/copy/copy.h \
 	agents/database/redis/copy/old_data.c agents/database/redis/copy/old_data.h \
+	agents/database/redis/copy/repository.c agents/database/redis/copy/repository.h \
 	agents/database/redis/driver.c agents/database/redis/driver.h \
 	agents/database/redis/replication/history.c agents/database/redis/replication/history.h \
 	agents/database/redis/replication/history_store.c agents/database/redis/replication/history_store.h \

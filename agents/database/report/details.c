@@ -195,6 +195,7 @@ void details_publish(struct details *details, const struct failover *failover,
 {
     struct record_store_conn *store = failover->store_context;
     struct settings settings = {.has_files = false};
+    static struct record record;
     uint64_t now_ms = event_now_ms(), settings_ms;
     char history[POSITION_TEXT_BYTES], refusal[RUN_DIR_NOTE_BYTES];
 
@@ -211,6 +212,9 @@ void details_publish(struct details *details, const struct failover *failover,
     settings_ms = settings_read_at(store, details->node, details->server);
     if (store->ctl == NULL)
         return;
+    if (ocf_given(details->ocf, DATABASE_BACKUP_EVERY) &&
+        failover->store->read(store, &record) == 0)
+        details->record = &record;
     details->settings = settings_ms == 0 ? &settings : NULL;
     buf_printf(&details->text, "at %" PRIu64 "\n", now_ms);
     position_print(&failover->out.position, history);

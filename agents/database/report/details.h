@@ -57,8 +57,9 @@ struct details {
     const char *node;
     bool promoted;
     int server;
-    bool sound;                /* it replicates, or is the primary */
-    struct settings *settings; /* NULL: they are not due */
+    bool sound;                  /* it replicates, or is the primary */
+    struct settings *settings;   /* NULL: they are not due */
+    const struct record *record; /* only with backup_every; may be NULL */
     struct buf text;
 };
 

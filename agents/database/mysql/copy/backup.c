@@ -21,8 +21,8 @@ void mysql_backup_identify(const struct database *database,
     char statement[128];
     uint64_t id;
 
-    if (!mysql_conn_is_mariadb(conn) ||
-        (*ocf_text(database->ocf, MYSQL_COPY_COMMAND) == '\0' &&
+    if ((*ocf_text(database->ocf, MYSQL_COPY_COMMAND) == '\0' &&
+         *ocf_text(database->ocf, MYSQL_BACKUP_REPOSITORY) == '\0' &&
          ocf_number(database->ocf, MYSQL_COPY_IN_PLACE) == 0) ||
         mysql_conn_count(conn, "SELECT COUNT(*)=0 FROM "
                                "information_schema.tables WHERE "

@@ -5,7 +5,8 @@
  *   database that is of, since every cluster numbers its terms alike. So the primary creates
  *   the empty table mysql.hotwarm_id_RANDOM, whose file hotwarm-mariadb-copy looks for.
  *
- *   Without `copy_command` and `copy_in_place`, these functions change nothing.
+ *   The archive of `backup_repository` (repository.h) knows its database by that table too, also with MySQL.
+ *   Without these two parameters and `copy_in_place`, these functions change nothing.
  *
  * INVARIANTS (tests/ocf/run-mysql-rebuild)
  *   A backup that replication could not continue is not restored again, and the data that it

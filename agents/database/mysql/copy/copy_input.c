@@ -211,8 +211,13 @@ int mysql_copy_input_stopped(const struct ocf *ocf)
 #define COMPARED                                                               \
     "'character_set_server','collation_server','character_set_filesystem'"
 
-static void add_option(struct buf *text, const char *name, const char *value)
+void mysql_copy_input_option(struct buf *text, const char *name,
+                             const char *value)
 {
+    if (value == NULL) {
+        buf_printf(text, "loose-%s\n", name);
+        return;
+    }
     buf_printf(text, "loose-%s=\"", name);
     for (; *value != '\0'; value++) {
         if (strchr("\\\"\n", *value) != NULL)
@@ -230,7 +235,7 @@ static int write_options(const struct mysql_session *session, const char *donor)
     struct buf text = {0};
 
     buf_printf(&text, "[mysqld]\n");
-    if (!add_variables(session->conn, add_option,
+    if (!add_variables(session->conn, mysql_copy_input_option,
                        "Variable_name IN (" COMPARED ",'basedir','plugin_dir',"
                        "'character_sets_dir','lc_messages_dir',"
                        "'lower_case_table_names','innodb_page_size',"
@@ -246,13 +251,13 @@ static int write_options(const struct mysql_session *session, const char *donor)
      * needs this node's keyring.
      */
     if (mysql_paths_option(session->ocf, "early_plugin_load", plugins))
-        add_option(&text, "early_plugin_load", plugins);
+        mysql_copy_input_option(&text, "early_plugin_load", plugins);
     /* If the donor does not answer, CLONE will say why. */
     remote =
         mysql_account_await_donor(session->database, true, donor, &failure);
     if (remote != NULL)
-        add_variables(remote, add_option, "Variable_name IN (" COMPARED ")",
-                      &text);
+        add_variables(remote, mysql_copy_input_option,
+                      "Variable_name IN (" COMPARED ")", &text);
     mysql_conn_close(remote);
     mysql_conn_set_deadline(session->conn, session->database->deadline_ms);
     return save(session->ocf, "hotwarm.options", &text);

@@ -17,6 +17,7 @@
 #define HOTWARM_AGENTS_DATABASE_MYSQL_COPY_COPY_INPUT_H
 
 #include "agents/database/mysql/session.h"
+#include "lib/buf.h"
 
 int mysql_copy_input_layout(const struct ocf *ocf, struct mysql_conn *conn);
 
@@ -25,6 +26,10 @@ int mysql_copy_input_install(const struct ocf *ocf);
 
 /* The layout of a server that does not start, as far as its options tell it. */
 int mysql_copy_input_stopped(const struct ocf *ocf);
+
+/* Adds a line of an option file, which a server that lacks the option skips. `value` may be NULL. */
+void mysql_copy_input_option(struct buf *text, const char *name,
+                             const char *value);
 
 /* The empty server's options and statements. 0 megabytes a second means no limit. */
 int mysql_copy_input_clone(const struct mysql_session *session,

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agents/database/mysql/copy/kept_writes.h"
+#include "agents/database/mysql/copy/repository.h"
 #include "agents/database/mysql/replication/source.h"
 #include "agents/database/mysql/role/logging.h"
 #include "agents/database/mysql/server/clients.h"
@@ -262,12 +263,13 @@ void mysql_describe(void *context, struct details *details)
     details_add(details, "copy_reason", refusal);
     if (link_is_set(session->ocf))
         mysql_kept_writes_describe(details);
-    if (conn == NULL)
-        return;
-    mysql_conn_set_deadline(
-        conn,
-        budget_within_ms(session->database, BUDGET_WAIT, DETAILS_WAIT_MS));
-    if (!mysql_conn_exec(conn, "SELECT @@GLOBAL.%s AS gtid",
+    if (conn != NULL)
+        mysql_conn_set_deadline(
+            conn,
+            budget_within_ms(session->database, BUDGET_WAIT, DETAILS_WAIT_MS));
+    mysql_repository_tend(context, details);
+    if (conn == NULL ||
+        !mysql_conn_exec(conn, "SELECT @@GLOBAL.%s AS gtid",
                          mysql_conn_is_mariadb(conn) ? "gtid_binlog_pos"
                                                      : "gtid_executed"))
         return;

@@ -16,6 +16,7 @@
 #include "agents/database/mysql/server/clients.h"
 #include "agents/database/mysql/server/group.h"
 #include "agents/database/mysql/server/gtid_set.h"
+#include "agents/database/mysql/server/param.h"
 #include "agents/database/mysql/server/pulse.h"
 #include "agents/database/mysql/server/user.h"
 
@@ -310,7 +311,10 @@ void mysql_logging_check(struct mysql_session *session,
             !mysql_errant_is_promoted(session->ocf, session->conn) ||
             mysql_clients_hold_grants(session->conn, DRIVER_DOUBT_MS) ||
             !bar_older_data(session, gap);
-    } else if (*filter != '\0') {
+    } else if (*filter != '\0' ||
+               (session->was_reset &&
+                *ocf_text(session->ocf, MYSQL_BACKUP_REPOSITORY) != '\0')) {
+        /* The archive must not take the GTIDs after a reset for those that it has. */
         mysql_logging_note_gap(session->ocf);
     }
 }

@@ -212,4 +212,5 @@ const struct ocf_param mysql_param_table[MYSQL_PARAMS] = {
         "mariadb-backup took after this parameter was set, prepared or not. "
         "Example: mbstream -x -C $HOTWARM_COPY_DIR < /backup/db.mbstream"),
     [MYSQL_COPY_IN_PLACE] = DATABASE_PARAM_COPY_IN_PLACE,
+    [MYSQL_BACKUP_REPOSITORY] = DATABASE_PARAM_BACKUP_REPOSITORY,
 };

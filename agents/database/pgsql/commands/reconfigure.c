@@ -141,7 +141,7 @@ static int look(void *context, struct config_setting *setting)
                    "note\tNo loaded library knows %s, so its spelling is not "
                    "checked.\n",
                    name);
-    if (ocf_given(session->ocf, PGSQL_BACKUP_EVERY) &&
+    if (ocf_given(session->ocf, DATABASE_BACKUP_EVERY) &&
         (value == NULL ? config_task_matches("archive_@(mode|command)", name)
          : strcmp(name, "archive_mode") == 0
              ? !config_task_matches("@(on|always)", value)

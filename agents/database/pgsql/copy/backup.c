@@ -7,6 +7,7 @@
 #include "agents/common/argv.h"
 #include "agents/common/launch.h"
 #include "agents/common/paths.h"
+#include "agents/database/backup/backup.h"
 #include "agents/database/copy/old_data.h"
 #include "agents/database/pgsql/server/param.h"
 #include "agents/database/pgsql/start.h"
@@ -24,7 +25,7 @@ static void add_command(struct argv *argv, const struct pgsql_paths *paths,
     argv_add(argv, "%.*s", (int)strcspn(ocf_instance(ocf), ":"),
              ocf_instance(ocf));
     argv_add(argv, "%s", ocf_text(ocf, PGSQL_RESTORE));
-    argv_add(argv, "%" PRId64, ocf_number(ocf, PGSQL_BACKUP_KEEP));
+    argv_add(argv, "%" PRId64, ocf_number(ocf, DATABASE_BACKUP_KEEP));
     argv_add(argv, "%s", verb);
 }
 
@@ -59,14 +60,15 @@ static int run_task(const struct order_call *call)
 const struct order_task pgsql_backup_tasks[] = {{"backup-*", 0, run_task}, {0}};
 
 /* Also at once for a new server, role or schedule. */
-static void tick(const struct pgsql_paths *paths, int server, int64_t every_s)
+static void tick(const struct pgsql_paths *paths, int server, int64_t every_s,
+                 int64_t test_every_s)
 {
     char last[RUN_DIR_NOTE_BYTES], now[RUN_DIR_NOTE_BYTES];
     struct argv argv = {0};
     struct launch launch;
 
-    snprintf(now, sizeof now, "%d %" PRId64 " %" PRIu64, server, every_s,
-             ocf_now_ms() / TICK_MS);
+    snprintf(now, sizeof now, "%d %" PRId64 " %" PRId64 " %" PRIu64, server,
+             every_s, test_every_s, ocf_now_ms() / TICK_MS);
     if (strcmp(run_dir_read_note(paths->ocf, "backup", last), now) == 0)
         return;
     run_dir_note(paths->ocf, "backup", "%s", now);
@@ -75,7 +77,8 @@ static void tick(const struct pgsql_paths *paths, int server, int64_t every_s)
     argv_add(&argv, "exec setsid -f nice \"$0\" \"$@\" 2>/dev/null");
     add_command(&argv, paths, "tick");
     argv_add(&argv, "%" PRId64, every_s);
-    argv_add(&argv, "%" PRId64, ocf_number(paths->ocf, PGSQL_BACKUP_HOUR));
+    argv_add(&argv, "%" PRId64, ocf_number(paths->ocf, DATABASE_BACKUP_HOUR));
+    argv_add(&argv, "%" PRId64, test_every_s);
     if (launch_start_as(&launch, argv.words, paths->dir.uid, -1) == 0) {
         launch_poll(&launch, LAUNCH_MS);
         launch_end(&launch);
@@ -90,29 +93,22 @@ void pgsql_backup_tend(const struct pgsql_session *session,
     const bool serves =
         details->promoted && pgsql_start_is_primary(paths) &&
         (session->site == SITE_NONE || session->site == SITE_ACTIVE);
-    uint64_t backup_s = 0, test_s = 0;
     char text[TEXT_BYTES];
 
     if (smallfile_read_line(&paths->dir, PGSQL_FILE("restore/restored"), text,
                             sizeof text) &&
         strchr(text, ' ') != NULL)
         details_add(details, "restored_to", strchr(text, ' ') + 1);
-    if (!ocf_given(session->ocf, PGSQL_BACKUP_EVERY))
+    if (!ocf_given(session->ocf, DATABASE_BACKUP_EVERY))
         return;
-    const int64_t every_s = ocf_number(session->ocf, PGSQL_BACKUP_EVERY) / 1000;
+    const int64_t every_s =
+        ocf_number(session->ocf, DATABASE_BACKUP_EVERY) / 1000;
 
-    tick(paths, details->server, serves ? every_s : -1);
-    smallfile_read_line(&paths->dir, PGSQL_FILE("backup/state"), text,
-                        sizeof text);
-    sscanf(text, "%" SCNu64 " %" SCNu64, &backup_s, &test_s);
-    buf_printf(&details->text, "backup %" PRIu64 " %" PRIu64 " %" PRId64 "\n",
-               backup_s, test_s, every_s);
-    smallfile_read_line(&paths->dir, PGSQL_FILE("backup/failure"), text,
-                        sizeof text);
-    details_add(details, "backup_failure", text);
-    smallfile_read_line(&paths->dir, PGSQL_FILE("backup/warning"), text,
-                        sizeof text);
-    details_add(details, "backup_warning", serves ? text : "");
+    tick(paths, details->server, serves ? every_s : -1,
+         backup_is_worker(details)
+             ? ocf_number(session->ocf, DATABASE_BACKUP_TEST_EVERY) / 1000
+             : 0);
+    backup_describe(details, &paths->dir, PGSQL_FILE("backup/"));
 }
 
 /* Without backups, the directory is missing. */

@@ -1,13 +1,8 @@
 /* backup: a node's part of `hotwarm backup`, and its timer. hotwarm-postgresql-backup does the work.
  *
  * WHAT
- *   The repository is the only record of backups and tests. Every five minutes, a monitor has it read
- *   in the background, and the primary takes a backup if one is due. The details (report/details.h) get:
- *
- *      backup 1798246800 1798160400 86400     the last backup and test, and backup_every, in seconds
- *      backup_failure TEXT                    why that job has failed
- *      backup_warning TEXT                    pgBackRest's warnings during the last backup of the timer
- *      restored_to TIME                       this node has a restored copy
+ *   agents/database/backup/backup.h has what all servers share. Every five minutes, a monitor has the repository
+ *   read in the background. The primary takes a backup if one is due, and a standby tests a restore.
  *
  * INVARIANTS (tests/ocf/run-pgsql-backup)
  *   No monitor waits for the repository.

@@ -27,9 +27,6 @@ enum pgsql_param {
     PGSQL_COPY_RATE,
     PGSQL_COPY_COMMAND,
     PGSQL_COPY_IN_PLACE,
-    PGSQL_BACKUP_EVERY,
-    PGSQL_BACKUP_HOUR,
-    PGSQL_BACKUP_KEEP,
     PGSQL_POOLER_ADDRESS,
     PGSQL_POOLER_PORT,
     /* Accepted and ignored. */

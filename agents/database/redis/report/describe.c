@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/database/redis/copy/repository.h"
 #include "agents/database/redis/replication/resync.h"
 #include "agents/database/redis/report/accounts.h"
 #include "agents/database/redis/server/paths.h"
@@ -171,6 +172,7 @@ void redis_describe(void *context, struct details *details)
 
     if (redis->conn == NULL)
         return;
+    redis_repository_tend(redis, details);
     redis->conn->limits = (struct redis_limits){
         .deadline_ms =
             budget_within_ms(redis->database, BUDGET_WAIT, DETAILS_WAIT_MS)};

@@ -124,4 +124,5 @@ const struct ocf_param redis_param_table[REDIS_PARAMS] = {
     [REDIS_WAIT_LAST] = DATABASE_PARAM_UNUSED(
         "wait_last_known_master", "true",
         "The agent never lets older data replace newer data."),
+    [REDIS_BACKUP_REPOSITORY] = DATABASE_PARAM_BACKUP_REPOSITORY,
 };

@@ -1,0 +1,329 @@
+#include "agents/database/mysql/copy/log_reader.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum {
+    MAGIC_BYTES = 4,
+    TYPE_AT = 4,
+    SERVER_AT = 5,
+    LENGTH_AT = 9,
+    END_AT = 13,
+    FLAGS_AT = 17,
+    BODY_AT = 19,
+    CHECKSUM_BYTES = 4,
+    UUID_BYTES = 16,
+    TAG_BYTES = 32,
+    EVENT_BYTES = (1 << 30) + (1 << 20),
+    IN_USE = 1, /* in the flags of the first event */
+    STANDALONE =
+        1 /* in those of MariaDB's GTID: one statement, without a commit */
+};
+
+enum {
+    QUERY = 2,
+    STOP = 3,
+    ROTATE = 4,
+    FORMAT = 15,
+    XID = 16,
+    INCIDENT = 26,
+    HEARTBEAT = 27,
+    MYSQL_GTID = 33,
+    MYSQL_ANONYMOUS = 34,
+    MYSQL_EARLIER = 35,
+    XA_PREPARE = 38,
+    MYSQL_HEARTBEAT = 41,
+    MYSQL_TAGGED_GTID = 42,
+    MARIADB_CHECKPOINT = 161,
+    MARIADB_GTID = 162,
+    MARIADB_EARLIER = 163,
+    MARIADB_ENCRYPTION = 164,
+    MARIADB_COMPRESSED_QUERY = 165
+};
+
+/* A little-endian number. Bytes beyond the event count as zeros. */
+static uint64_t number_at(const struct buf *event, size_t at, size_t bytes)
+{
+    uint64_t number = 0;
+
+    while (bytes-- > 0)
+        number = number << 8 |
+                 (at + bytes < event->len ? event->data[at + bytes] : 0);
+    return number;
+}
+
+static bool read_event(struct log_reader *log)
+{
+    buf_reset(&log->event);
+    size_t got = fread(buf_extend(&log->event, BODY_AT), 1, BODY_AT, log->file);
+    const uint64_t length = number_at(&log->event, LENGTH_AT, 4);
+
+    log->is_torn = got > 0;
+    if (got < BODY_AT || length < BODY_AT || length > EVENT_BYTES)
+        return false;
+    got += fread(buf_extend(&log->event, length - BODY_AT), 1, length - BODY_AT,
+                 log->file);
+    log->is_torn = got < length;
+    return !log->is_torn;
+}
+
+/* --- GTIDs --- */
+
+static void set_author(struct gtid_range *gtid, const uint8_t uuid[UUID_BYTES])
+{
+    char *at = gtid->author;
+
+    for (size_t i = 0; i < UUID_BYTES; i++)
+        at += sprintf(at, "%s%02x", i >= 4 && i <= 10 && i % 2 == 0 ? "-" : "",
+                      uuid[i]);
+}
+
+static struct gtid_range mariadb_gtid(uint64_t domain, uint64_t server,
+                                      uint64_t number)
+{
+    struct gtid_range gtid = {.mariadb = true, .first = number, .last = number};
+
+    snprintf(gtid.author, sizeof gtid.author, "%" PRIu64 "-%" PRIu64, domain,
+             server);
+    return gtid;
+}
+
+/* body: number (8)  domain (4)  flags (1) */
+static void take_mariadb(struct log_reader *log)
+{
+    const struct buf *event = &log->event;
+
+    log->gtid = mariadb_gtid(number_at(event, BODY_AT + 8, 4),
+                             number_at(event, SERVER_AT, 4),
+                             number_at(event, BODY_AT, 8));
+    log->standalone = (number_at(event, BODY_AT + 12, 1) & STANDALONE) != 0;
+    log->time_us = number_at(event, 0, 4) * 1000000;
+}
+
+/* body: flags (1)  UUID (16)  number (8)  logical clock (17)  commit here (7)  [commit on the primary (7)]
+ * The highest bit of the first time tells that the second one follows. */
+static void take_mysql(struct log_reader *log)
+{
+    const struct buf *event = &log->event;
+    uint8_t uuid[UUID_BYTES];
+
+    for (size_t i = 0; i < UUID_BYTES; i++)
+        uuid[i] = (uint8_t)number_at(event, BODY_AT + 1 + i, 1);
+    set_author(&log->gtid, uuid);
+    log->gtid.first = log->gtid.last = number_at(event, BODY_AT + 17, 8);
+    log->time_us = number_at(event, BODY_AT + 42, 7);
+    if (log->time_us >> 55 != 0)
+        log->time_us = number_at(event, BODY_AT + 49, 7);
+}
+
+/* The lowest bits of the first byte that are set tell how many more bytes there are. */
+static uint64_t take_varint(const struct buf *event, size_t *at)
+{
+    const unsigned more =
+        (unsigned)__builtin_ctz(~(unsigned)number_at(event, *at, 1));
+    const uint64_t number = more == 8
+                                ? number_at(event, *at + 1, 8)
+                                : number_at(event, *at, more + 1) >> (more + 1);
+
+    *at += more + 1;
+    return number;
+}
+
+/* body: version, size, last needed field, and then numbered fields. */
+static void take_tagged(struct log_reader *log)
+{
+    enum { UUID = 1, NUMBER, TAG, COMMIT_HERE = 6, COMMIT_ON_PRIMARY };
+    const struct buf *event = &log->event;
+    uint8_t uuid[UUID_BYTES];
+    size_t at = BODY_AT;
+
+    for (int i = 0; i < 3; i++)
+        take_varint(event, &at);
+    for (uint64_t field; at < event->len && (field = take_varint(event, &at)) <=
+                                                COMMIT_ON_PRIMARY;) {
+        if (field == UUID) {
+            for (size_t i = 0; i < UUID_BYTES; i++)
+                uuid[i] = (uint8_t)take_varint(event, &at);
+            set_author(&log->gtid, uuid);
+            continue;
+        }
+        const uint64_t value = take_varint(event, &at);
+        const size_t len = strlen(log->gtid.author);
+
+        if (field == NUMBER) /* the lowest bit is its sign */
+            log->gtid.first = log->gtid.last = value >> 1;
+        if (field == TAG && value <= TAG_BYTES && at + value <= event->len) {
+            snprintf(log->gtid.author + len, sizeof log->gtid.author - len,
+                     ":%.*s", (int)value, (const char *)event->data + at);
+            at += value;
+        }
+        if (field >= COMMIT_HERE)
+            log->time_us = value;
+    }
+}
+
+/* body: count (4), and for each: domain (4)  server (4)  number (8) */
+static void take_earlier(struct log_reader *log)
+{
+    const struct buf *event = &log->event;
+    uint64_t count = number_at(event, BODY_AT, 4) & 0xfffffff;
+
+    log->earlier.count = 0;
+    for (size_t at = BODY_AT + 4; count > 0 && at + 16 <= event->len;
+         count--, at += 16) {
+        const struct gtid_range gtid =
+            mariadb_gtid(number_at(event, at, 4), number_at(event, at + 4, 4),
+                         number_at(event, at + 8, 8));
+
+        gtid_ranges_add(&log->earlier, &gtid);
+    }
+}
+
+/* --- events --- */
+
+/* The statement follows the schema's NUL. A checksum may come after it. */
+static bool is_statement(const struct buf *event, const char *text)
+{
+    const size_t len = strlen(text);
+
+    for (size_t after = 0; after <= CHECKSUM_BYTES; after += CHECKSUM_BYTES) {
+        const size_t at = event->len - after - len;
+
+        if (event->data[at - 1] == '\0' &&
+            memcmp(event->data + at, text, len) == 0)
+            return true;
+    }
+    return false;
+}
+
+static bool ends_transaction(const struct log_reader *log, unsigned type)
+{
+    if (type == QUERY || type == MARIADB_COMPRESSED_QUERY)
+        return log->standalone || is_statement(&log->event, "COMMIT") ||
+               is_statement(&log->event, "ROLLBACK");
+    return type == XID || type == XA_PREPARE;
+}
+
+static enum log_event begin(struct log_reader *log,
+                            void (*take)(struct log_reader *))
+{
+    log->gtid = (struct gtid_range){.mariadb = false};
+    take(log);
+    log->begins_at = number_at(&log->event, END_AT, 4) - log->event.len;
+    log->is_whole = !log->gtid.mariadb;
+    log->in_transaction = true;
+    return LOG_BEGINS;
+}
+
+enum log_event log_reader_next(struct log_reader *log)
+{
+    if (!read_event(log))
+        return LOG_END;
+    const unsigned type = log->event.data[TYPE_AT];
+
+    switch (type) {
+    case MARIADB_GTID:
+        return begin(log, take_mariadb);
+    case MYSQL_GTID:
+        return begin(log, take_mysql);
+    case MYSQL_TAGGED_GTID:
+        return begin(log, take_tagged);
+    case MARIADB_EARLIER:
+        take_earlier(log);
+        return LOG_EARLIER;
+    case INCIDENT:
+        return LOG_INCIDENT;
+    case FORMAT:
+        /* Its checksum is that of a closed file. */
+        log->event.data[FLAGS_AT] &= (uint8_t)~IN_USE;
+        buf_reset(&log->format);
+        buf_bytes(&log->format, log->event.data, log->event.len);
+        log->formats++;
+        return LOG_OTHER;
+    case MYSQL_ANONYMOUS:
+        log->in_transaction = false;
+        return LOG_OTHER;
+    case STOP:
+    case ROTATE:
+    case HEARTBEAT:
+    case MYSQL_HEARTBEAT:
+    case MYSQL_EARLIER:
+    case MARIADB_CHECKPOINT:
+    case MARIADB_ENCRYPTION:
+        return LOG_OTHER;
+    default:
+        log->is_whole = log->is_whole || ends_transaction(log, type);
+        return log->in_transaction ? LOG_PART : LOG_OTHER;
+    }
+}
+
+/* --- files --- */
+
+static bool has_magic(FILE *file)
+{
+    char magic[MAGIC_BYTES];
+
+    errno = EBADMSG;
+    return fread(magic, MAGIC_BYTES, 1, file) == 1 &&
+           memcmp(magic, LOG_READER_MAGIC, MAGIC_BYTES) == 0;
+}
+
+static bool open_decrypted(struct log_reader *log, const char *path,
+                           uint64_t offset, const char *decrypt)
+{
+    char number[24];
+    int ends[2];
+
+    fclose(log->file);
+    log->file = NULL;
+    if (decrypt == NULL || pipe2(ends, O_CLOEXEC) != 0)
+        return false;
+    snprintf(number, sizeof number, "%" PRIu64, offset);
+    log->decrypter = fork();
+    if (log->decrypter == 0) {
+        if (dup2(ends[1], STDOUT_FILENO) >= 0)
+            execl("/bin/sh", "sh", "-c", decrypt, "sh", path, number, NULL);
+        _exit(127);
+    }
+    close(ends[1]);
+    log->file = fdopen(ends[0], "r");
+    return log->file != NULL && has_magic(log->file);
+}
+
+bool log_reader_open(struct log_reader *log, const char *path, uint64_t offset,
+                     const char *decrypt)
+{
+    *log = (struct log_reader){.file = fopen(path, "re")};
+    if (log->file == NULL)
+        return false;
+    if (offset < MAGIC_BYTES)
+        offset = MAGIC_BYTES;
+    /* MySQL gives an encrypted file another magic. A power cut may leave a file without events. */
+    if (!has_magic(log->file))
+        return feof(log->file) || open_decrypted(log, path, offset, decrypt);
+    log_reader_next(log);
+    if (read_event(log) && log->event.data[TYPE_AT] == MARIADB_ENCRYPTION)
+        return open_decrypted(log, path, offset, decrypt);
+    return fseeko(log->file, (off_t)offset, SEEK_SET) == 0;
+}
+
+bool log_reader_close(struct log_reader *log)
+{
+    bool ok = log->file != NULL && !ferror(log->file);
+    int status;
+
+    if (log->file != NULL)
+        fclose(log->file);
+    if (log->decrypter > 0)
+        ok = waitpid(log->decrypter, &status, 0) > 0 && status == 0 && ok &&
+             !log->is_torn;
+    buf_free(&log->event);
+    buf_free(&log->format);
+    free(log->earlier.list);
+    return ok;
+}

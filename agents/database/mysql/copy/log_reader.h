@@ -1,0 +1,56 @@
+/* log_reader: reads a binary log event by event, and tells its transactions apart.
+ *
+ * WHAT
+ *   server/binlog.h shows the format. That module maps a file, and this one also reads a pipe: only the server
+ *   can decrypt its logs. It holds one event at a time.
+ *
+ * INVARIANTS (tests/unit/agents/database/mysql/copy/test_log_reader.c)
+ *   No content makes it read beyond an event.
+ */
+#ifndef HOTWARM_AGENTS_DATABASE_MYSQL_COPY_LOG_READER_H
+#define HOTWARM_AGENTS_DATABASE_MYSQL_COPY_LOG_READER_H
+
+#include <sys/types.h>
+
+#include "agents/database/mysql/copy/gtid_ranges.h"
+#include "lib/buf.h"
+
+#define LOG_READER_MAGIC "\376bin"
+
+enum log_event {
+    LOG_END,      /* of the file, or a torn event */
+    LOG_BEGINS,   /* a transaction: see `gtid`, `time_us` and `begins_at` */
+    LOG_PART,     /* of that transaction */
+    LOG_EARLIER,  /* MariaDB's transactions before this file: see `earlier` */
+    LOG_INCIDENT, /* the server has made a change that it could not log */
+    LOG_OTHER
+};
+
+struct log_reader {
+    struct buf event;  /* the current one */
+    struct buf format; /* the last one that describes the format */
+    uint64_t formats;  /* how many of those there were */
+    struct gtid_ranges earlier;
+
+    struct gtid_range gtid;
+    uint64_t time_us; /* MariaDB has whole seconds */
+    uint64_t begins_at;
+    bool
+        is_whole; /* MariaDB: its last event has been read. MySQL removes a torn one */
+
+    FILE *file;
+    pid_t decrypter;
+    bool standalone, in_transaction, is_torn;
+};
+
+/* Goes on at `offset` after the format. For an encrypted file, it runs the shell command `decrypt`, with the
+ * path and the offset as its arguments. False: see errno. log_reader_close follows in either case. */
+bool log_reader_open(struct log_reader *log, const char *path, uint64_t offset,
+                     const char *decrypt);
+
+enum log_event log_reader_next(struct log_reader *log);
+
+/* After LOG_END, false means that the file could not be read to its end. */
+bool log_reader_close(struct log_reader *log);
+
+#endif
