@@ -5,8 +5,10 @@
  *                           copies what WANTED has beyond HAVE from the server's logs, and prints the new GTIDs.
  *                           OUTPUT is created only for a transaction. The file HINT saves the next call a search
  *   meets START BACKUP      whether the logs lead from START through BACKUP
- *   play HAVE UNTIL REACHED prints one log with the transactions beyond HAVE, up to the first one at or after UNTIL,
- *                           in microseconds. The file REACHED gets the time of the last one
+ *   play HAVE UNTIL REACHED ERRORS
+ *                           prints one log with the transactions beyond HAVE, up to the first one at or after UNTIL,
+ *                           in microseconds. The file REACHED gets the time of the last one. Before a statement that
+ *                           was logged with an error is printed, ERRORS gets a line with that number
  *
  * The last two read lines "whole PATH" or "timed PATH". UNTIL does not apply to the former. The arguments with GTIDs are
  * files with a line "gtids TEXT". SERVER also has the lines that repository.h lists. log_reader.h explains DECRYPT.
@@ -379,6 +381,7 @@ static int meets(char **words)
 }
 
 static uint64_t until_us, reached_us;
+static FILE *errors;
 
 static bool print_event(struct log_reader *log, bool begins, bool timed)
 {
@@ -389,6 +392,8 @@ static bool print_event(struct log_reader *log, bool begins, bool timed)
     if (prints && timed && log->time_us >= until_us)
         return false;
     reached_us = log->time_us;
+    if (prints && log_reader_error(log) != 0)
+        fprintf(errors, "%u\n", log_reader_error(log));
     if (prints) {
         put_format(log, stdout);
         put(&log->event, stdout);
@@ -400,6 +405,10 @@ static int play(char **words)
 {
     job.have = read_gtids(words[0], "gtids");
     until_us = strtoull(words[1], NULL, 10);
+    errors = fopen(words[3], "we");
+    if (errors == NULL)
+        return fail("cannot write", words[3]);
+    setlinebuf(errors);
     fputs(LOG_READER_MAGIC, stdout);
     if (each_event(print_event) != DONE)
         return FAILED;
@@ -424,14 +433,14 @@ int main(int argc, char **argv)
         "usage: hotwarm-binlog has STATE OTHER\n"
         "       hotwarm-binlog take SERVER HAVE WANTED HINT OUTPUT DECRYPT\n"
         "       hotwarm-binlog meets START BACKUP <LOGS\n"
-        "       hotwarm-binlog play HAVE UNTIL REACHED <LOGS\n";
+        "       hotwarm-binlog play HAVE UNTIL REACHED ERRORS <LOGS\n";
     static const struct {
         const char *name;
         int words, (*run)(char **words);
     } verbs[] = {{"has", 2, has},
                  {"take", 6, take},
                  {"meets", 2, meets},
-                 {"play", 3, play}};
+                 {"play", 4, play}};
 
     if (usage_told(argc, argv, "hotwarm-binlog", version_text, help))
         return 0;

@@ -31,6 +31,7 @@ enum {
     ROTATE = 4,
     FORMAT = 15,
     XID = 16,
+    LOAD_QUERY = 18,
     INCIDENT = 26,
     HEARTBEAT = 27,
     MYSQL_GTID = 33,
@@ -260,6 +261,17 @@ enum log_event log_reader_next(struct log_reader *log)
         log->is_whole = log->is_whole || ends_transaction(log, type);
         return log->in_transaction ? LOG_PART : LOG_OTHER;
     }
+}
+
+/* body: thread (4)  duration (4)  length of the schema (1)  error (2) */
+unsigned log_reader_error(const struct log_reader *log)
+{
+    const unsigned type = log->event.data[TYPE_AT];
+
+    return type == QUERY || type == LOAD_QUERY ||
+                   type == MARIADB_COMPRESSED_QUERY
+               ? (unsigned)number_at(&log->event, BODY_AT + 9, 2)
+               : 0;
 }
 
 /* --- files --- */

@@ -50,6 +50,9 @@ bool log_reader_open(struct log_reader *log, const char *path, uint64_t offset,
 
 enum log_event log_reader_next(struct log_reader *log);
 
+/* The error with which the current event's statement has failed after it had changed something, or 0. */
+unsigned log_reader_error(const struct log_reader *log);
+
 /* After LOG_END, false means that the file could not be read to its end. */
 bool log_reader_close(struct log_reader *log);
 
