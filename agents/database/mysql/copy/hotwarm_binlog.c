@@ -24,7 +24,8 @@
 #include "lib/usage.h"
 #include "lib/version.h"
 
-enum { PIECE_BYTES = 1 << 30 };
+/* A replay sends all rows of a statement as one text, which needs several times their size in memory and must fit a packet. */
+enum { PIECE_BYTES = 1 << 30, STATEMENT_BYTES = 8 << 20 };
 
 enum outcome {
     DONE = 0,
@@ -396,7 +397,7 @@ static bool print_event(struct log_reader *log, bool begins, bool timed)
         fprintf(errors, "%u\n", log_reader_error(log));
     if (prints) {
         put_format(log, stdout);
-        put(&log->event, stdout);
+        log_reader_put_split(log, STATEMENT_BYTES, stdout);
     }
     return true;
 }

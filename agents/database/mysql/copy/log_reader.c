@@ -16,6 +16,8 @@ enum {
     END_AT = 13,
     FLAGS_AT = 17,
     BODY_AT = 19,
+    ROW_FLAGS_AT = BODY_AT + 6,
+    LAST_ROWS = 1, /* in those flags */
     CHECKSUM_BYTES = 4,
     UUID_BYTES = 16,
     TAG_BYTES = 32,
@@ -32,6 +34,7 @@ enum {
     FORMAT = 15,
     XID = 16,
     LOAD_QUERY = 18,
+    TABLE_MAP = 19,
     INCIDENT = 26,
     HEARTBEAT = 27,
     MYSQL_GTID = 33,
@@ -274,6 +277,56 @@ unsigned log_reader_error(const struct log_reader *log)
                : 0;
 }
 
+/* Written, updated and deleted rows in two versions; MySQL's partial updates; MariaDB's compressed rows. */
+static bool has_rows(unsigned type)
+{
+    return (type >= 23 && type <= 25) || (type >= 30 && type <= 32) ||
+           type == 39 || (type >= 166 && type <= 171);
+}
+
+/* The format ends with the kind of the checksums (1), and room for one. */
+static void renew_checksum(struct log_reader *log)
+{
+    const size_t len = log->event.len - CHECKSUM_BYTES;
+    uint32_t crc = UINT32_MAX;
+
+    if (number_at(&log->format, log->format.len - CHECKSUM_BYTES - 1, 1) != 1)
+        return;
+    for (size_t i = 0; i < len; i++) {
+        crc ^= log->event.data[i];
+        for (int bit = 0; bit < 8; bit++)
+            crc = crc >> 1 ^ (crc & 1 ? 0xedb88320 : 0);
+    }
+    for (size_t i = 0; i < CHECKSUM_BYTES; i++)
+        log->event.data[len + i] = (uint8_t)(~crc >> 8 * i);
+}
+
+void log_reader_put_split(struct log_reader *log, size_t bytes, FILE *file)
+{
+    struct buf *event = &log->event;
+    bool splits = false;
+
+    if (event->data[TYPE_AT] == TABLE_MAP)
+        buf_bytes(&log->tables, event->data, event->len);
+    if (has_rows(event->data[TYPE_AT]) && event->len > ROW_FLAGS_AT) {
+        const bool ends = event->data[ROW_FLAGS_AT] & LAST_ROWS;
+
+        log->row_bytes += event->len;
+        splits = !ends && log->row_bytes >= bytes;
+        if (ends)
+            buf_reset(&log->tables);
+        if (ends || splits)
+            log->row_bytes = 0;
+    }
+    if (splits) {
+        event->data[ROW_FLAGS_AT] |= LAST_ROWS;
+        renew_checksum(log);
+    }
+    fwrite(event->data, 1, event->len, file);
+    if (splits && log->tables.len > 0)
+        fwrite(log->tables.data, 1, log->tables.len, file);
+}
+
 /* --- files --- */
 
 static bool has_magic(FILE *file)
@@ -336,6 +389,7 @@ bool log_reader_close(struct log_reader *log)
              !log->is_torn;
     buf_free(&log->event);
     buf_free(&log->format);
+    buf_free(&log->tables);
     free(log->earlier.list);
     return ok;
 }

@@ -38,6 +38,9 @@ struct log_reader {
     bool
         is_whole; /* MariaDB: its last event has been read. MySQL removes a torn one */
 
+    struct buf tables; /* the events that name those of the current statement */
+    size_t row_bytes;
+
     FILE *file;
     pid_t decrypter;
     bool standalone, in_transaction, is_torn;
@@ -52,6 +55,10 @@ enum log_event log_reader_next(struct log_reader *log);
 
 /* The error with which the current event's statement has failed after it had changed something, or 0. */
 unsigned log_reader_error(const struct log_reader *log);
+
+/* Writes the current event of a transaction, and ends a statement whenever its rows have reached `bytes`. The rest
+ * follows as another statement of the same transaction. */
+void log_reader_put_split(struct log_reader *log, size_t bytes, FILE *file);
 
 /* After LOG_END, false means that the file could not be read to its end. */
 bool log_reader_close(struct log_reader *log);
