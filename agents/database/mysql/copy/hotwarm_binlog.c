@@ -7,8 +7,8 @@
  *   meets START BACKUP      whether the logs lead from START through BACKUP
  *   play HAVE UNTIL REACHED ERRORS
  *                           prints one log with the transactions beyond HAVE, up to the first one at or after UNTIL,
- *                           in microseconds. The file REACHED gets the time of the last one. Before a statement that
- *                           was logged with an error is printed, ERRORS gets a line with that number
+ *                           in microseconds. The file REACHED gets the times of the last one and of the next. Before a
+ *                           statement that was logged with an error is printed, ERRORS gets a line with that number
  *
  * The last two read lines "whole PATH" or "timed PATH". UNTIL does not apply to the former. The arguments with GTIDs are
  * files with a line "gtids TEXT". SERVER also has the lines that repository.h lists. log_reader.h explains DECRYPT.
@@ -381,7 +381,7 @@ static int meets(char **words)
                : NO;
 }
 
-static uint64_t until_us, reached_us;
+static uint64_t until_us, reached_us, next_us;
 static FILE *errors;
 
 static bool print_event(struct log_reader *log, bool begins, bool timed)
@@ -390,8 +390,10 @@ static bool print_event(struct log_reader *log, bool begins, bool timed)
 
     if (begins)
         prints = !gtid_ranges_covers(&job.have, &log->gtid);
-    if (prints && timed && log->time_us >= until_us)
+    if (prints && timed && log->time_us >= until_us) {
+        next_us = log->time_us;
         return false;
+    }
     reached_us = log->time_us;
     if (prints && log_reader_error(log) != 0)
         fprintf(errors, "%u\n", log_reader_error(log));
@@ -415,7 +417,8 @@ static int play(char **words)
         return FAILED;
     FILE *reached = fopen(words[2], "we");
 
-    if (reached == NULL || fprintf(reached, "%" PRIu64 "\n", reached_us) < 0 ||
+    if (reached == NULL ||
+        fprintf(reached, "%" PRIu64 " %" PRIu64 "\n", reached_us, next_us) < 0 ||
         fclose(reached) != 0)
         return fail("cannot write", words[2]);
     return DONE;
