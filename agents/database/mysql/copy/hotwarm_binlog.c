@@ -418,7 +418,8 @@ static int play(char **words)
     FILE *reached = fopen(words[2], "we");
 
     if (reached == NULL ||
-        fprintf(reached, "%" PRIu64 " %" PRIu64 "\n", reached_us, next_us) < 0 ||
+        fprintf(reached, "%" PRIu64 " %" PRIu64 "\n", reached_us, next_us) <
+            0 ||
         fclose(reached) != 0)
         return fail("cannot write", words[2]);
     return DONE;
