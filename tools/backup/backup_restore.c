@@ -417,6 +417,24 @@ static int replace(struct backup *backup, const char *node, bool swapped)
 
 /* ---- the actions ---- */
 
+/* Root is to type the command, so the server's user has no part in it. */
+static void add_connection(const struct backup *backup)
+{
+    const struct order *order = &backup->order;
+    const char *client = backup_answer(backup, "client");
+
+    tree_text(backup->result, "socket", "%s/%s/backups/restore.sock",
+              order->call->run_dir, order->name);
+    tree_text(backup->result, "command", "%s %s",
+              tree_is(order->resource, "agent", "redis")
+                  ? (strcmp(client, "valkey-cli") == 0 ? "valkey-cli -s"
+                                                       : "redis-cli -s")
+              : strcmp(client, "mysql") == 0
+                  ? "mysql --no-defaults -u hotwarm.restore -S"
+                  : "mariadb --no-defaults -u hotwarm.restore -S",
+              tree_get_text(backup->result, "socket"));
+}
+
 static int restore_beside(struct backup *backup, const char *node)
 {
     const bool tests = backup->given[BACKUP_TO] == NULL;
@@ -432,16 +450,16 @@ static int restore_beside(struct backup *backup, const char *node)
                   "the restored data have passed the check.");
         return code;
     }
-    backup_take(backup, "socket");
     tree_number(result, "port", backup->pgbackrest ? 5432 : 0);
     tree_text(result, "summary",
               "a read-only copy runs on %s, until you type hotwarm backup %s "
               "discard. To connect, type there:",
               node, backup->order.name);
     if (!backup->pgbackrest) {
-        tree_string(result, "command", backup_answer(backup, "connect"));
+        add_connection(backup);
         return code;
     }
+    backup_take(backup, "socket");
     tree_text(result, "command", "runuser -u %s -- psql -h %s -p 5432 %s%s",
               *user != '\0' ? user : "postgres",
               tree_get_text(result, "socket"),

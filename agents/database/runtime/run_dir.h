@@ -64,6 +64,7 @@
  *   informed.until    contact        a note: a start before that time restores it; until a start
  *   unit              unit           the server's systemd unit; while the server runs
  *   unit.checked      unit           when its stand-in was last checked; until that is due again
+ *   backups/          backup         the notes of hotwarm-backup, which belong to the server's user
  *   LOCK.alive        process        a note: its holder's last sign of life; until the next
  *
  *   lock              held by

@@ -6,7 +6,7 @@
  *
  *   Unlike a position (agents/database/rules/position.h), this never forgets an author.
  *
- * INVARIANTS (tests/unit/agents/database/mysql/copy/test_log_reader.c)
+ * INVARIANTS (tests/tool/binlog)
  *   The server accepts what gtid_ranges_print writes.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_COPY_GTID_RANGES_H

@@ -4,7 +4,7 @@
  *   server/binlog.h shows the format. That module maps a file, and this one also reads a pipe: only the server
  *   can decrypt its logs. It holds one event at a time.
  *
- * INVARIANTS (tests/unit/agents/database/mysql/copy/test_log_reader.c)
+ * INVARIANTS (tests/tool/binlog)
  *   No content makes it read beyond an event.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_COPY_LOG_READER_H

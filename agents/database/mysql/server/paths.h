@@ -54,7 +54,8 @@
  *   .hotwarm-copy    `receive`, ...  new data, and the script's own files; until `swap`, `tidy`
  *   .hotwarm-new     `swap`          new files for that directory; during `swap`
  *   .hotwarm-kept    `swap`          the replaced data; until the next copy, or for good (kept_writes.h)
- *   .hotwarm-spool-* `send`          the end of a copy to the other site; unlinked at once
+ *   .hotwarm-restore repository      restored backups (hotwarm-backup-restore); until hotwarm backup discard
+ *   .hotwarm-spool-* `send`          the end of a backup, or of a copy to the other site; unlinked at once
  *   hotwarm-kept-*   `vacate`        binary logs with writes that the donor lacked; always
  *                    kept_writes     the same at a standby site, and a note on them; always
  *

@@ -31,6 +31,10 @@ static void add_facts(struct backup_call *call, void *context)
     backup_fact(call, "socket", socket);
     backup_fact(call, "user", agent.user);
     backup_fact(call, "password", agent.password);
+    backup_fact(call, "cluster",
+                smallfile_exists(&redis->run_dir, REDIS_FILE_PASSWORD)
+                    ? ""
+                    : agent.password);
     backup_fact(call, "answers", redis->conn != NULL ? "1" : "0");
     backup_fact(call, "dbfilename", config->values[REDIS_SET_DBFILENAME]);
     backup_fact(call, "appendfilename",

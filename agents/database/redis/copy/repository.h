@@ -4,6 +4,7 @@
  *   hotwarm-backup gets these facts, besides those of every server:
  *
  *      binary, socket, user, password, answers         how to reach the server, and whether it answers
+ *      cluster                                         a secret of all nodes; "" if Corosync has no key
  *      dbfilename, appendfilename, appenddirname       its files
  *      option LINE                                     the node's directives that a restored copy needs too
  */

@@ -9,6 +9,8 @@
  *   hotwarm.history.new  history   its spare, for a write on a full disk; as long as the data
  *   hotwarm.kept-DATE    old_data  data that a copy has replaced; until there are three newer ones
  *   hotwarm.keeping      old_data  the next of those; until it is complete
+ *   hotwarm.replaced-DATE  repository  data that a restored dump has replaced; always
+ *   .hotwarm-restore     repository  restored dumps (hotwarm-backup-restore); until hotwarm backup discard
  *   hotwarm.output       start     what a server prints that does not start; during that start
  *   hotwarm.conf, .acl   accepted  the last configuration and ACL file that the server accepted; always
  *   DBFILENAME.empty     start     an empty RDB file, moved out of the way; always
