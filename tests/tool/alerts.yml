@@ -316,6 +316,16 @@ tests:
         eval_time: 20m
         exp_samples: [{labels: '{alertname="HotwarmBackupOld",group="bad"}', value: 1}]
 
+  - name: ArchiveBehind, not by a minute
+    interval: 1m
+    input_series:
+      - {series: 'hotwarm_database_restorable_until_timestamp_seconds{node="a",group="bad"}', values: 0+0x20}
+      - {series: 'hotwarm_database_restorable_until_timestamp_seconds{node="a",group="good"}', values: -60+60x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="HotwarmArchiveBehind",group="bad"}', value: 1}]
+
   - name: RestoreUntested, not after a month
     interval: 1m
     input_series:
