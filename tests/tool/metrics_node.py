@@ -127,7 +127,7 @@ class Node:
             "redis-cli", "-s", self.dir / "kv.sock", "MSET",
             "hotwarm:details:db:alpha", "at 1\nversion 0.1.0+20300102.090405.0.g1234abcd\noutdated_files libssl.so.3\n"
             "retained 1024 4096 1500 the other site\nretained -1 -2 -2 gamma\n",
-            "hotwarm:details:db:beta", "at 1\nbackup 1798246800 0 86400\n"],
+            "hotwarm:details:db:beta", "at 1\nbackup 1798246800 0 86400\nrestorable 1797642000 1798250000\n"],
             check=True, stdout=subprocess.DEVNULL)
 
     def database_site(self):
