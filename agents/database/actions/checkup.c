@@ -98,6 +98,22 @@ static void check_series(const struct failover_out *out,
                         out->primary_version);
 }
 
+static void check_installed(const struct action *action,
+                            struct inspection *inspection)
+{
+    const char *running = action->failover.out.version;
+    char installed[SERVER_VERSION_BYTES];
+
+    action->kind->program_version(action->ocf, installed);
+    const char *obstacle = server_version_obstacle(running, installed);
+
+    inspection_checked(inspection, PRECONDITION_INSTALLED);
+    if (obstacle != NULL)
+        inspection_fail(inspection, PRECONDITION_INSTALLED,
+                        "it runs %s, and %s is installed, but %s", running,
+                        installed, obstacle);
+}
+
 static void check_disk(struct inspection *inspection, const char *path,
                        const struct statvfs *disk)
 {
@@ -161,6 +177,9 @@ static void inspect(const struct action *action, struct inspection *inspection)
         check_disks(action, inspection);
     check_promotion(action->ocf, inspection);
     check_series(&failover->out, inspection);
+    if (action->kind->program_version != NULL &&
+        inspection_is_due(inspection, PRECONDITION_INSTALLED))
+        check_installed(action, inspection);
     ports_inspect(action, inspection);
     const bool complete =
         failover->driver->inspect == NULL ||

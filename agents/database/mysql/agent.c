@@ -220,6 +220,7 @@ static const struct database_kind kind = {
     .orders = orders,
     .drill = &mysql_drill,
     .missing_package = missing_package,
+    .program_version = mysql_config_version,
     .check = check,
     .port = port,
     .other_ports = mysql_listeners_scope,

@@ -127,6 +127,7 @@ static const struct database_kind kind = {
     .orders = orders,
     .drill = &redis_drill,
     .missing_package = missing_package,
+    .program_version = redis_paths_version,
     .port = port,
     .answers = redis_session_answers,
     .greet = redis_pulse_greet,

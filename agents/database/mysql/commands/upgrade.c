@@ -146,6 +146,22 @@ static void warn_of_groups(const struct ocf *ocf, const char *running)
     mysql_option_files_free(&files);
 }
 
+/* The old server lacks the variable, so a comparison of their settings would not show it. */
+static void warn_of_collation(const struct ocf *ocf, const char *running,
+                              const char *installed)
+{
+    char value[MYSQL_PATH_BYTES];
+
+    if (server_version_compare(running, "MariaDB 11.5") < 0 &&
+        server_version_compare(installed, "MariaDB 11.5") >= 0 &&
+        !mysql_paths_option(ocf, "(loose_)?character_set_collations", value))
+        printf("warning A new table that names only its character set gets "
+               "another collation, such as utf8mb4_uca1400_ai_ci, "
+               "so its foreign keys to older tables fail. To prevent that, add "
+               "the line loose-character-set-collations=\"\" to "
+               "the configuration on all nodes first.\n");
+}
+
 /* MySQL 8.4 has this plugin only if an option turns it on, and MySQL 9 has none. */
 static int check_accounts(struct mysql_session *session, const char *installed)
 {
@@ -195,6 +211,7 @@ static int check(const struct order_call *call)
     if (!mysql_conn_is_mariadb(session->conn))
         return check_accounts(session, installed);
     warn_of_copier(call->ocf, installed);
+    warn_of_collation(call->ocf, running, installed);
     return find_upgrader(call->ocf, upgrader);
 }
 
