@@ -45,6 +45,7 @@ static void add_options(struct backup_call *call, const struct argv *options)
 static void add_node(struct backup_call *call)
 {
     const struct ocf *ocf = call->ocf;
+    const struct mysql_config *config = mysql_config_read(ocf, DETAILS_WAIT_MS);
     char text[MYSQL_PATH_BYTES];
     struct argv more = {0};
 
@@ -56,7 +57,9 @@ static void add_node(struct backup_call *call)
     mysql_paths_read(ocf, MYSQL_IN_RUN, MYSQL_LOGIN_PORT, text, sizeof text);
     backup_fact(call, "port",
                 atoi(text) > 0 ? text : ocf_text(ocf, MYSQL_REPLICATION_PORT));
-    add_options(call, &mysql_config_read(ocf, DETAILS_WAIT_MS)->options);
+    backup_fact(call, "has_options",
+                config->answered && config->error[0] == '\0' ? "1" : "0");
+    add_options(call, &config->options);
     argv_add_text(&more, ocf_text(ocf, MYSQL_OPTIONS));
     add_options(call, &more);
     argv_free(&more);
@@ -156,6 +159,8 @@ static int perform(const struct order_call *task)
     const struct ocf *ocf = task->ocf;
     char too_old[LAUNCH_LINE_MAX];
 
+    /* A task can wait longer for them than a monitor. */
+    mysql_config_read(ocf, MYSQL_CONFIG_ASK_MS);
     if (backup_begin_task(task) != 0 || note_datadir(ocf) != 0 ||
         (backup_is_replace(task) && mysql_copy_input_stopped(ocf) != 0))
         return 1;
