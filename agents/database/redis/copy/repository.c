@@ -23,7 +23,7 @@ static void add_facts(struct backup_call *call, void *context)
     const struct redis_session *redis = context;
     const struct redis_config *config = &redis->config;
     char socket[REDIS_PATH_BYTES], why[REDIS_CONFIG_WHY_BYTES];
-    struct redis_login agent;
+    struct redis_login agent = {.user = ""};
 
     redis_paths_socket(redis->ocf, socket, sizeof socket);
     redis_account_agent_login(&redis->run_dir, &agent);
