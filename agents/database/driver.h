@@ -358,7 +358,7 @@ struct database_kind {
      * its executable; else NULL. Such a node cannot have the database. Sets no reason. */
     const char *(*missing_package)(const struct ocf *ocf);
 
-    /* The version of that executable; "": not known. NULL: the data have a program of their own version. */
+    /* For a monitor: the version of that executable; "": not known. NULL: the data have a program of their own version. */
     void (*program_version)(const struct ocf *ocf,
                             char version[SERVER_VERSION_BYTES]);
 

@@ -26,6 +26,7 @@
 #include "agents/database/mysql/start.h"
 #include "agents/database/node/pooler.h"
 #include "agents/database/order/drill_task.h"
+#include "agents/database/report/inspection.h"
 #include "agents/database/runtime/disk.h"
 #include "agents/database/server/unit.h"
 #include "agents/database/server/unmanaged.h"
@@ -94,6 +95,12 @@ static const char *missing_package(const struct ocf *ocf)
                ? NULL
                : "Debian: apt install mariadb-server, RHEL: dnf install "
                  "mariadb-server";
+}
+
+static void program_version(const struct ocf *ocf,
+                            char version[SERVER_VERSION_BYTES])
+{
+    mysql_config_version_within(ocf, INSPECTION_WAIT_MS, version);
 }
 
 static unsigned port(void *context)
@@ -220,7 +227,7 @@ static const struct database_kind kind = {
     .orders = orders,
     .drill = &mysql_drill,
     .missing_package = missing_package,
-    .program_version = mysql_config_version,
+    .program_version = program_version,
     .check = check,
     .port = port,
     .other_ports = mysql_listeners_scope,

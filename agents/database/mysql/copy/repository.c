@@ -58,7 +58,9 @@ static void add_node(struct backup_call *call)
     backup_fact(call, "port",
                 atoi(text) > 0 ? text : ocf_text(ocf, MYSQL_REPLICATION_PORT));
     backup_fact(call, "has_options",
-                config->answered && config->error[0] == '\0' ? "1" : "0");
+                !config->answered                              ? "late"
+                : config->error[0] == '\0' && !config->partial ? "1"
+                                                               : "0");
     add_options(call, &config->options);
     argv_add_text(&more, ocf_text(ocf, MYSQL_OPTIONS));
     add_options(call, &more);

@@ -5,7 +5,7 @@
  *
  *      binary, socket, login, config, port     how to run the server's tools. The port is the reserved one
  *      option NAME="VALUE"                     the node's options that a restored copy needs too
- *      has_options                             1 if its option files could be read
+ *      has_options                             1 if its option files could be read; `late` after a time-out
  *
  *   And these if the server answers. All that it had committed at `until` is within `gtids` and `end`:
  *

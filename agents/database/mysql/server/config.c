@@ -254,8 +254,8 @@ const char *mysql_config_split(const char *option,
     return option[len] == '=' ? option + len + 1 : NULL;
 }
 
-void mysql_config_version(const struct ocf *ocf,
-                          char version[SERVER_VERSION_BYTES])
+void mysql_config_version_within(const struct ocf *ocf, int wait_ms,
+                                 char version[SERVER_VERSION_BYTES])
 {
     const char *at = NULL;
     char error[LAUNCH_LINE_MAX];
@@ -265,13 +265,19 @@ void mysql_config_version(const struct ocf *ocf,
     *version = '\0';
     argv_add(&argv, "%s", mysql_config_binary(ocf));
     argv_add_text(&argv, "--no-defaults --version");
-    if (capture(ocf, &argv, MYSQL_CONFIG_ASK_MS, "error", &output, error) == 0)
+    if (capture(ocf, &argv, wait_ms, "error", &output, error) == 0)
         at = strstr(buf_text(&output), "Ver ");
     if (at != NULL && isdigit((unsigned char)at[strlen("Ver ")]))
         server_version_print(strstr(at, "MariaDB") != NULL ? "MariaDB"
                                                            : "MySQL",
                              at + strlen("Ver "), version);
     buf_free(&output);
+}
+
+void mysql_config_version(const struct ocf *ocf,
+                          char version[SERVER_VERSION_BYTES])
+{
+    mysql_config_version_within(ocf, MYSQL_CONFIG_ASK_MS, version);
 }
 
 enum mysql_product mysql_config_product(const struct ocf *ocf,

@@ -57,6 +57,8 @@ const char *mysql_config_split(const char *option,
 /* Of the executable; "" if it does not tell. */
 void mysql_config_version(const struct ocf *ocf,
                           char version[SERVER_VERSION_BYTES]);
+void mysql_config_version_within(const struct ocf *ocf, int wait_ms,
+                                 char version[SERVER_VERSION_BYTES]);
 
 enum mysql_product { MYSQL_UNKNOWN_PRODUCT, MYSQL_MARIADB, MYSQL_ORACLE };
 
