@@ -349,8 +349,9 @@ static void warn(const struct backup *backup, const char *node)
                              ? ", and without replication slots and the rows "
                                "of unlogged tables. Its subscriptions "
                                "are disabled, because they do not get the "
-                               "discarded changes again, and its "
-                               "subscribers keep them: copy those tables anew"
+                               "discarded changes again. Its subscribers keep "
+                               "those changes. In both cases, copy the tables "
+                               "again"
                              : ". Replicas outside the cluster need a new copy";
 
     text_paragraph(
