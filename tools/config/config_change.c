@@ -166,10 +166,17 @@ static bool has_started_with_change(struct config_change *change,
         CONFIG_IS(change, CONFIG_OF("restarted", node)))
         return false;
     group_read_now(&group, order->call, order->name, true);
-    reports_refresh(&group, order->call->run_dir, true);
-    char *names = strdup(
-             tree_get_text(tree_find(group.tree, "members", "node", node),
-                           "pending_settings")),
+    json_t *member = tree_find(group.tree, "members", "node", node);
+
+    if (member == NULL ||
+        !reports_await_settings(&group, order->call->run_dir, member))
+        change->left = report_failure(
+            true,
+            "%s has the old file back, but its monitor has not reported "
+            "whether the server runs with the new settings. If hotwarm status "
+            "shows that it needs a restart, type: hotwarm restart %s",
+            node, order->name);
+    char *names = strdup(tree_get_text(member, "pending_settings")),
          *rest = names;
 
     for (const char *name; !found && (name = strsep(&rest, ", ")) != NULL;)

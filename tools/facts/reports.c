@@ -26,6 +26,7 @@ enum {
     PARTS = REPORTS_END + 1,
     ASK_MS = 3000,
     REFRESH_MS = 15000,
+    SETTINGS_MS = 60000,
     PAUSE_MS = 200,
     LINE_BYTES = POSITION_TEXT_BYTES
 };
@@ -501,6 +502,29 @@ bool reports_await(const struct group *group, const char *run_dir,
         freeReplyObject(reply);
     }
     return !waits;
+}
+
+bool reports_await_settings(const struct group *group, const char *run_dir,
+                            json_t *member)
+{
+    const uint64_t deadline_ms = ocf_now_ms() + SETTINGS_MS;
+    bool found = false;
+
+    drop_settings(group, run_dir);
+    while (!found && ocf_now_ms() < deadline_ms) {
+        json_t *command = json_pack("[s]", "MGET");
+        redisReply *reply = NULL;
+
+        poll(NULL, 0, PAUSE_MS);
+        tree_text(command, NULL, DETAILS_SETTINGS_KEY, group->name,
+                  tree_get_text(member, "node"));
+        found = ask(group, run_dir, command, &reply) == 0 &&
+                *text_at(reply, 0) != '\0';
+        if (found)
+            take_settings(member, text_at(reply, 0));
+        freeReplyObject(reply);
+    }
+    return found;
 }
 
 void reports_inspect(const struct group *group, const char *run_dir,

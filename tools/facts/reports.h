@@ -95,6 +95,10 @@ void reports_refresh(const struct group *group, const char *run_dir,
 bool reports_await(const struct group *group, const char *run_dir,
                    const json_t *member);
 
+/* Has that member's next monitor read the settings, and takes them. False if none has within a minute. */
+bool reports_await_settings(const struct group *group, const char *run_dir,
+                            json_t *member);
+
 /* Has all nodes check their preconditions and settings, and takes the results. It waits for a
  * further monitor of `successor`, which compares itself with what the primary has just found. */
 void reports_inspect(const struct group *group, const char *run_dir,
