@@ -324,6 +324,17 @@ static bool check_errors(const struct check *check)
                                         : HIDDEN_ERRORS("replica"));
 }
 
+static bool check_apply(const struct check *check)
+{
+    return report(
+        check,
+        "SELECT CASE WHEN @@secure_timestamp='YES' THEN 'secure_timestamp=YES "
+        "stops a standby at a system-versioned table' WHEN "
+        "@@slave_run_triggers_for_rbr='ENFORCE' THEN "
+        "'slave_run_triggers_for_rbr=ENFORCE makes a standby repeat what the "
+        "triggers of the primary have done' END AS text");
+}
+
 static bool check_source(const struct check *check)
 {
     struct mysql_conn *conn = check->conn;
@@ -442,6 +453,23 @@ static bool check_keys(const struct check *check)
         "mysql.innodb_index_stats WHERE index_name='GEN_CLUST_INDEX' AND "
         "stat_name='n_diff_pfx01' AND stat_value>=10000 ORDER BY stat_value "
         "DESC LIMIT 3");
+}
+
+/* Reading all tables' columns is slow. It is left out unless such a table has ever been written. */
+static bool check_history(const struct check *check)
+{
+    if (!check->mariadb)
+        return true;
+    if (mysql_conn_count(check->conn,
+                         "SELECT EXISTS (SELECT 1 FROM "
+                         "mysql.transaction_registry)") == 0)
+        return mysql_conn_errno(check->conn) == 0;
+    return report_briefly(
+        check,
+        "SELECT CONCAT('the table ', table_schema, '.', table_name, ' has "
+        "transaction-precise history, so its changes are logged as "
+        "statements') AS text FROM information_schema.columns WHERE "
+        "data_type='bigint' AND generation_expression='ROW START' LIMIT 3");
 }
 
 static bool check_outside(const struct check *check)
@@ -564,6 +592,7 @@ static const struct {
               {PRECONDITION_MYSQL_SERVER_ID, MARIADB, check_server_id},
               {PRECONDITION_MYSQL_REPLAY, READ_ONLY, check_replay},
               {PRECONDITION_MYSQL_ERRORS, ANY, check_errors},
+              {PRECONDITION_MYSQL_APPLY, MARIADB, check_apply},
               {PRECONDITION_MYSQL_SHARED, ANY, check_shared},
               {PRECONDITION_MYSQL_FORMAT, ANY, check_format},
               {PRECONDITION_MYSQL_EXPIRY, ANY, check_expiry},
@@ -578,6 +607,7 @@ static const struct {
               {PRECONDITION_MYSQL_ANONYMOUS, WRITABLE, check_anonymous},
               {PRECONDITION_MYSQL_PASSWORDS, WRITABLE, check_passwords},
               {PRECONDITION_MYSQL_KEYS, WRITABLE, check_keys},
+              {PRECONDITION_MYSQL_HISTORY, WRITABLE, check_history},
               {PRECONDITION_MYSQL_OUTSIDE, MYSQL, check_outside},
               {PRECONDITION_MYSQL_ENGINES, WRITABLE, check_engines}};
 
