@@ -181,7 +181,8 @@ static void name_accounts(struct mysql_conn *conn, const char *which,
             "user NOT LIKE '%%.sys' AND %s",
             which) &&
         *mysql_conn_text(conn, "names") != '\0')
-        buf_printf(&setting->warning, "%s %s: %s.", setting->name, fate,
+        buf_printf(&setting->warning, "%s%s %s: %s.",
+                   setting->warning.len > 0 ? " " : "", setting->name, fate,
                    mysql_conn_text(conn, "names"));
 }
 
@@ -214,10 +215,18 @@ static void judge_access(struct mysql_conn *conn,
             "would admit everybody without a password, and switch off the "
             "agent's accounts. To replace a lost password, run ALTER USER on "
             "the primary, as root on the socket or as another administrator");
-    if (turns_on(setting, "skip_name_resolve"))
+    if (turns_on(setting, "skip_name_resolve")) {
         name_accounts(conn,
                       "host <> 'localhost' AND host REGEXP '^[^:]*[a-z][^:]*$'",
                       "locks out the accounts for host names", setting);
+        name_accounts(conn,
+                      "host = 'localhost' AND authentication_string NOT REGEXP "
+                      "'^$|invalid|INVALID|THISISNOT' AND user NOT IN (SELECT "
+                      "user FROM mysql.user WHERE host = '127.0.0.1')",
+                      "admits these accounts only on the socket, and no longer "
+                      "over TCP from 127.0.0.1",
+                      setting);
+    }
     if (strcmp(setting->name, "max_user_connections") == 0 && number > 0) {
         snprintf(which, sizeof which,
                  "max_user_connections = 0 AND user IN (SELECT user FROM "
