@@ -406,6 +406,20 @@ static void judge_replay(struct config_setting *setting)
     }
 }
 
+/* A standby writes a row's history itself, from the columns that it gets. */
+static void judge_row_image(struct mysql_conn *conn,
+                            struct config_setting *setting)
+{
+    if (strcmp(setting->name, "binlog_row_image") == 0 &&
+        config_task_matches("@(n*|1)", setting->value) &&
+        mysql_conn_count(conn, "SELECT count(*) FROM information_schema.tables "
+                               "WHERE table_type = 'SYSTEM VERSIONED'") > 0)
+        buf_printf(&setting->refusal,
+                   "would make the standbys lose the TEXT and BLOB values in "
+                   "the history of system-versioned tables: set "
+                   "binlog_row_image=MINIMAL instead");
+}
+
 /* A restart would reach the replication threads, but it would also empty those tables. */
 static void judge_heap(struct mysql_conn *conn, struct config_setting *setting)
 {
@@ -460,6 +474,7 @@ static void judge_value(const struct mysql_session *session,
     judge_undo(session->conn, setting);
     judge_algorithm(session, setting);
     judge_replay(setting);
+    judge_row_image(session->conn, setting);
     judge_heap(session->conn, setting);
     judge_time_limit(setting);
     if (config_task_matches("@(tmpdir|log_error|*_log_file|log_slow_query_file|"
