@@ -8,10 +8,18 @@
 
 static const char NAMES[] =
     "*@(pass|password|passwd*|passphrase*|pwd|auth|secret*|token|salt|"
-    "filekey|[._-]key|[._-]pin)";
+    "@(file|account|access|api|[._-])key|[._-]pin|authorization)";
 
 /* Names that match NAMES, but hold no secret: the path of a key, and flags. */
 static const char HARMLESS[] = "@(*ssl[_-]key|*primary[_-]key|secure[_-]auth)";
+
+/* Secrets that no name announces. Each follows the first `lead` after a `context`. */
+static const struct {
+    const char *context, *lead;
+} unnamed[] = {{"://", "sig="},        {"://", "Signature="},
+               {"openssl ", " -k "},   {"openssl ", " -K "},
+               {"7z", " -p"},          {"zip ", " -P"},
+               {"redis-cli ", " -a "}, {"smbclient ", " -U"}};
 
 static bool matches(const char *pattern, const char *text)
 {
@@ -66,8 +74,19 @@ void config_secret_hide(const char *text, struct buf *shown)
     struct buf line = {0};
 
     buf_printf(&line, "%.*s", (int)strcspn(text, "\n"), text);
-    const size_t len = open_length(buf_text(&line));
+    size_t len = open_length(buf_text(&line));
 
+    for (size_t i = 0; i < sizeof unnamed / sizeof unnamed[0]; i++) {
+        const char *lead = unnamed[i].lead,
+                   *at = strstr(buf_text(&line), unnamed[i].context);
+
+        if (at == NULL || (at = strstr(at, lead)) == NULL)
+            continue;
+        const size_t end =
+            (size_t)(at - buf_text(&line)) + 1 + strcspn(lead + 1, " =");
+
+        len = end < len ? end : len;
+    }
     buf_printf(shown, "%.*s%s", (int)len, text,
                len < line.len ? " " CONFIG_SECRET_HIDDEN : "");
     buf_free(&line);

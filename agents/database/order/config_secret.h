@@ -12,8 +12,8 @@
 bool config_secret_is_name(const char *name);
 
 /* Appends the first line of `text`, which may be a line of any server's file, a value or a message.
- * CONFIG_SECRET_HIDDEN replaces what follows such a name, a URL's user, or the first password of a
- * Redis account. */
+ * CONFIG_SECRET_HIDDEN replaces what follows such a name, a URL's user or signature, a well-known
+ * program's option for a password, or the first password of a Redis account. */
 void config_secret_hide(const char *text, struct buf *shown);
 
 /* Likewise for the value of that setting. All of it is hidden if the name suggests a secret, unless it is a switch or empty. */

@@ -34,6 +34,16 @@ static void a_secret_within_a_value_is_cut_off(void **state)
     assert_shown("curl --user 'me:x' -T %p", "curl --user 'me (hidden)");
     assert_shown("curl -ume:x -T %p", "curl -ume (hidden)");
     assert_shown("lftp -u me,x host", "lftp -u me (hidden)");
+    assert_shown("azcopy cp %p 'https://host/%f?sp=cw&sig=x'",
+                 "azcopy cp %p 'https://host/%f?sp=cw&sig (hidden)");
+    assert_shown("openssl enc -aes256 -k x -in %p",
+                 "openssl enc -aes256 -k (hidden)");
+    assert_shown("7za a -px /wal/%f.7z %p", "7za a -p (hidden)");
+    assert_shown("smbclient //a/b -U me%x", "smbclient //a/b -U (hidden)");
+    assert_shown("curl -H 'Authorization: Bearer x'",
+                 "curl -H 'Authorization (hidden)");
+    assert_shown("app.store = 'AccountName=a;AccountKey=x'",
+                 "app.store = 'AccountName=a;AccountKey (hidden)");
     assert_shown("app.odbc = 'UID=a;PWD=x'", "app.odbc = 'UID=a;PWD (hidden)");
     assert_shown("user app on >x ~* +@all", "user app on (hidden)");
     assert_shown("user app on \">x y\"", "user app on (hidden)");
@@ -54,6 +64,7 @@ static void other_lines_stay(void **state)
         "innodb_force_primary_key = ON",
         "archive_command = 'pgbackrest --pg1-path=\"$PWD\" archive-push %p'",
         "archive_command = 'sudo -u backup rsync -u %p vault:wal/'",
+        "archive_command = 'mkdir -p /wal && gzip -k %p'",
         "host all all 10.0.0.0/8 password",
         "app.url = 'https://host:8443/path'"};
 
