@@ -55,6 +55,25 @@ static enum eviction read_eviction(const char *path, uid_t uid)
     return evicts;
 }
 
+/* Whether the policy of that file can free `excess` bytes. The server does not tell how large the keys with
+ * an expiry are, so they count as average ones. */
+static bool makes_room(const struct redis_session *redis, const char *path,
+                       uint64_t excess)
+{
+    const struct redis_info *info = &redis->info;
+    const enum eviction evicts = read_eviction(path, redis->config.uid);
+
+    if (evicts != EVICTS_EXPIRING)
+        return evicts == EVICTS_ANY;
+    if (info->expiring == 0 ||
+        info->dataset_bytes / info->keys * info->expiring < excess)
+        return false;
+    if (info->expiring < info->keys)
+        puts("warning\tOnly keys with an expiry are evicted. If the others "
+             "alone exceed maxmemory, the primary then refuses writes.");
+    return true;
+}
+
 /* For a server whose data have reached maxmemory. */
 static void warn_of_policy(const struct redis_session *redis, const char *path)
 {
@@ -102,7 +121,7 @@ static int check_backlog_fits(const struct redis_session *redis,
     if (bytes + filled >= needed + backlog ||
         (before > 0 && bytes + backlog_of(present) >= before + backlog))
         return 0;
-    if (read_eviction(path, wanted->uid) == EVICTS_ANY)
+    if (makes_room(redis, path, needed + backlog - bytes - filled))
         return printf("warning\trepl-backlog-size counts towards maxmemory, so "
                       "the primary evicts keys as writes fill it.\n") < 0;
     /* The advice has a margin, because a derived backlog grows with maxmemory. */
@@ -143,7 +162,7 @@ static int check_data_fit(const struct redis_session *redis, const char *path,
         warn_of_policy(redis, path);
         return 0;
     }
-    if (read_eviction(path, uid) == EVICTS_ANY)
+    if (makes_room(redis, path, needed - bytes))
         return printf("warning\tmaxmemory is less than the data need, so the "
                       "primary evicts keys at once.\n") < 0;
     return ORDER_TASK_FAIL("maxmemory would be %s, so the primary would evict "

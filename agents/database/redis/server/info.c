@@ -71,10 +71,15 @@ static void count_keys(const char *text, struct redis_info *info)
     unsigned index;
 
     info->keys = number(text, "number_of_libraries");
+    info->expiring = 0;
     while ((text = strstr(text, "\ndb")) != NULL) {
+        uint64_t expiring = 0;
+
         text++;
-        if (sscanf(text, "db%u:keys=%" SCNu64, &index, &keys) == 2) {
+        if (sscanf(text, "db%u:keys=%" SCNu64 ",expires=%" SCNu64, &index,
+                   &keys, &expiring) >= 2) {
             info->keys += keys;
+            info->expiring += expiring;
             info->databases = index + 1;
         }
     }

@@ -18,10 +18,11 @@ struct redis_replid {
 struct redis_info {
     char run_id[REDIS_ID_BYTES]; /* changes with each start */
     char version[SERVER_VERSION_BYTES];
-    bool loading;     /* from disk, or from a primary */
-    uint64_t keys;    /* in all databases; a function library counts as one */
-    uint64_t errors;  /* failed commands from the AOF or the primary */
-    uint64_t evicted; /* keys, in any role */
+    bool loading;      /* from disk, or from a primary */
+    uint64_t keys;     /* in all databases; a function library counts as one */
+    uint64_t expiring; /* those of them that have an expiry */
+    uint64_t errors;   /* failed commands from the AOF or the primary */
+    uint64_t evicted;  /* keys, in any role */
     struct redis_replid replid, replid2;
     bool master;
     bool has_backlog; /* without one, a primary's offset does not advance */
