@@ -2,10 +2,12 @@
 
 #include <ctype.h>
 #include <fnmatch.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "agents/common/callback.h"
 #include "agents/common/paths.h"
+#include "agents/common/runfile.h"
 #include "agents/database/order/config_secret.h"
 #include "agents/database/runtime/durable.h"
 #include "agents/database/runtime/run_dir.h"
@@ -78,6 +80,21 @@ void config_task_refuse_durable(struct config_setting *setting,
                "that and the automatic failover of a lost primary, first type: "
                "pcs resource update %s %s=async && hotwarm restart %s",
                ocf_instance(ocf), mode, ocf_instance(ocf));
+}
+
+void config_task_judge_backlog(struct config_setting *setting, const char *node)
+{
+    struct buf text = {0};
+
+    runfile_read("/proc/sys/net/core/somaxconn", &text);
+    const long most = strtol(buf_text(&text), NULL, 10);
+
+    if (most > 0 && strtol(setting->value, NULL, 10) > most)
+        buf_printf(&setting->warning,
+                   "On %s, the kernel limits %s to %ld. For more, first raise "
+                   "net.core.somaxconn with sysctl.",
+                   node, setting->name, most);
+    buf_free(&text);
 }
 
 void config_task_report(const char *check, const char *why)

@@ -64,6 +64,10 @@ void config_task_refuse_agents(struct config_setting *setting,
 void config_task_refuse_durable(struct config_setting *setting,
                                 const struct ocf *ocf, const char *mode);
 
+/* Sets the warning if the value, a length of the queue for new connections, is more than the kernel grants. */
+void config_task_judge_backlog(struct config_setting *setting,
+                               const char *node);
+
 /* Functions that return int return 0, or fail as a task does. */
 struct config_driver {
     /* A line is NAME, `equals`, and the quoted value. `heading`, if any, begins the server's lines. */

@@ -477,6 +477,8 @@ static void judge_value(const struct mysql_session *session,
     judge_row_image(session->conn, setting);
     judge_heap(session->conn, setting);
     judge_time_limit(setting);
+    if (strcmp(name, "back_log") == 0)
+        config_task_judge_backlog(setting, session->database->self);
     if (config_task_matches("@(tmpdir|log_error|*_log_file|log_slow_query_file|"
                             "server_audit_file_path|sql_error_log_filename)",
                             name))

@@ -272,6 +272,8 @@ static void warn(const struct redis_session *redis,
         buf_printf(&setting->warning,
                    "Without save and appendonly, a stop of all nodes loses the "
                    "writes since the last dump.");
+    if (strcmp(name, "tcp-backlog") == 0 && setting->value != NULL)
+        config_task_judge_backlog(setting, redis->database->self);
     if (strcmp(name, "tls-auth-clients") == 0 &&
         config_task_matches("?(yes)", value))
         buf_printf(&setting->warning,
