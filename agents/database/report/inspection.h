@@ -112,6 +112,13 @@ void inspection_certificate(struct inspection *inspection, const char *path,
 void inspection_certificate_warn(const char *directory, const char *name,
                                  uid_t uid, struct buf *warning);
 
+/* Adds sentences if a client that verifies the certificate in `present` may refuse the one in `wanted`: for its
+ * authority, or its names. Hardly any client verifies the certificate that Debian has generated. */
+void inspection_certificate_warn_successor(const char *directory,
+                                           const char *present,
+                                           const char *wanted, uid_t uid,
+                                           struct buf *warning);
+
 /* Adds a sentence if the file `wanted` lacks an authority of the file `present`. */
 void inspection_certificate_warn_authorities(const char *directory,
                                              const char *present,

@@ -1,4 +1,5 @@
 /* inspection_certificate: the validity period and the issuer of a PEM file. See inspection.h. */
+#include <arpa/inet.h>
 #include <fcntl.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
@@ -28,6 +29,14 @@
     F(EVP_sha256)                                                              \
     F(PEM_read_X509_CRL)                                                       \
     F(X509_CRL_get0_nextUpdate)                                                \
+    F(X509_check_host)                                                         \
+    F(X509_check_ip)                                                           \
+    F(X509_get_ext_d2i)                                                        \
+    F(ASN1_STRING_get0_data)                                                   \
+    F(ASN1_STRING_length)                                                      \
+    F(OPENSSL_sk_num)                                                          \
+    F(OPENSSL_sk_value)                                                        \
+    F(GENERAL_NAMES_free)                                                      \
     F(X509_CRL_free)                                                           \
     F(X509_free)
 
@@ -40,7 +49,7 @@ static const struct library_function functions[] = {
     FUNCTIONS(LIBRARY_FUNCTION){0}};
 
 enum { NOTICE_S = 14 * 24 * 3600, SNAKEOIL_DAYS = 3650, DATE_BYTES = 32 };
-enum { WHY_BYTES = 256, NAMED_AUTHORITIES = 5 };
+enum { WHY_BYTES = 256, NAMED_AUTHORITIES = 5, CHAIN_LINKS = 16 };
 
 static FILE *open_file(const char *path, uid_t uid)
 {
@@ -182,6 +191,16 @@ static FILE *open_in(const char *directory, const char *name, uid_t uid)
     return file;
 }
 
+/* Appends the common name, or another word for it. */
+static void add_name(X509_NAME *whole, struct buf *text)
+{
+    char name[128] = "(unnamed)";
+
+    library.X509_NAME_get_text_by_NID(whole, NID_commonName, name, sizeof name);
+    ocf_one_line(name, strlen(name));
+    buf_printf(text, "%s", name);
+}
+
 /* Adds "KEY NAME" for each certificate that is valid now, and closes the file, which may be NULL. An
  * authority that was renewed with its old key still verifies what it has signed. */
 static void list_authorities(FILE *file, struct argv *authorities)
@@ -193,16 +212,15 @@ static void list_authorities(FILE *file, struct argv *authorities)
     for (X509 *each; (each = read_next(file, why)) != NULL;
          library.X509_free(each)) {
         unsigned char digest[EVP_MAX_MD_SIZE] = {0};
-        char name[128] = "(unnamed)";
+        struct buf name = {0};
         uint64_t key;
 
         library.X509_pubkey_digest(each, library.EVP_sha256(), digest, NULL);
         memcpy(&key, digest, sizeof key);
-        library.X509_NAME_get_text_by_NID(library.X509_get_subject_name(each),
-                                          NID_commonName, name, sizeof name);
-        ocf_one_line(name, strlen(name));
+        add_name(library.X509_get_subject_name(each), &name);
         if (find_lapse(each, date) == NULL)
-            argv_add(authorities, "%jx %s", (uintmax_t)key, name);
+            argv_add(authorities, "%jx %s", (uintmax_t)key, buf_text(&name));
+        buf_free(&name);
     }
     fclose(file);
 }
@@ -237,6 +255,128 @@ void inspection_certificate_warn_authorities(const char *directory,
                    lost > NAMED_AUTHORITIES ? ", and more" : "");
     argv_free(&before);
     argv_free(&after);
+}
+
+/* The first certificates of a file, in its order. */
+struct chain {
+    X509 *links[CHAIN_LINKS];
+    size_t count;
+};
+
+static struct chain read_chain(const char *directory, const char *name,
+                               uid_t uid)
+{
+    FILE *file = open_in(directory, name, uid);
+    struct chain chain = {0};
+    char why[WHY_BYTES];
+
+    if (file == NULL)
+        return chain;
+    while (chain.count < CHAIN_LINKS &&
+           (chain.links[chain.count] = read_next(file, why)) != NULL)
+        chain.count++;
+    fclose(file);
+    return chain;
+}
+
+static void free_chain(struct chain *chain)
+{
+    while (chain->count > 0)
+        library.X509_free(chain->links[--chain->count]);
+}
+
+/* The authority that a client must know. */
+static X509_NAME *last_issuer(const struct chain *chain)
+{
+    return library.X509_get_issuer_name(chain->links[chain->count - 1]);
+}
+
+static bool leads_to(const struct chain *chain, const X509_NAME *authority)
+{
+    for (size_t i = 0; i < chain->count; i++) {
+        if (library.X509_NAME_cmp(library.X509_get_issuer_name(chain->links[i]),
+                                  authority) == 0)
+            return true;
+    }
+    return false;
+}
+
+static void note_lost_host(X509 *wanted, const char *host, size_t len,
+                           struct buf *lost)
+{
+    if (len > 0 && library.X509_check_host(wanted, host, len, 0, NULL) == 0)
+        buf_printf(lost, " %.*s", (int)len, host);
+}
+
+/* Adds each name and address for which only `present` is valid. The common name counts if there are no others. */
+static void list_lost_names(X509 *present, X509 *wanted, struct buf *lost)
+{
+    GENERAL_NAMES *names =
+        library.X509_get_ext_d2i(present, NID_subject_alt_name, NULL, NULL);
+    char text[256] = "";
+
+    if (names == NULL) {
+        library.X509_NAME_get_text_by_NID(
+            library.X509_get_subject_name(present), NID_commonName, text,
+            sizeof text);
+        note_lost_host(wanted, text, strlen(text), lost);
+    }
+    for (int i = 0; i < library.OPENSSL_sk_num((OPENSSL_STACK *)names); i++) {
+        const GENERAL_NAME *name =
+            library.OPENSSL_sk_value((OPENSSL_STACK *)names, i);
+
+        if (name->type != GEN_DNS && name->type != GEN_IPADD)
+            continue;
+        const unsigned char *bytes = library.ASN1_STRING_get0_data(name->d.ia5);
+        const size_t len = (size_t)library.ASN1_STRING_length(name->d.ia5);
+
+        if (name->type == GEN_DNS)
+            note_lost_host(wanted, (const char *)bytes, len, lost);
+        else if ((len == 4 || len == 16) &&
+                 library.X509_check_ip(wanted, bytes, len, 0) == 0)
+            buf_printf(lost, " %s",
+                       inet_ntop(len == 4 ? AF_INET : AF_INET6, bytes, text,
+                                 sizeof text));
+    }
+    library.GENERAL_NAMES_free(names);
+    ocf_one_line(buf_text(lost), lost->len);
+}
+
+static void compare_chains(const struct chain *before,
+                           const struct chain *after, const char *name,
+                           struct buf *warning)
+{
+    struct buf lost = {0};
+
+    if (!leads_to(after, last_issuer(before))) {
+        buf_printf(warning, "%sClients that verify %s must trust ",
+                   warning->len > 0 ? " " : "", name);
+        add_name(last_issuer(after), warning);
+        buf_printf(warning, " instead of ");
+        add_name(last_issuer(before), warning);
+        buf_printf(warning, ". If only an intermediate certificate is missing, "
+                            "append it to that file.");
+    }
+    list_lost_names(before->links[0], after->links[0], &lost);
+    if (lost.len > 0)
+        buf_printf(warning,
+                   "%sClients that verify one of these names refuse %s:%s.",
+                   warning->len > 0 ? " " : "", name, buf_text(&lost));
+    buf_free(&lost);
+}
+
+void inspection_certificate_warn_successor(const char *directory,
+                                           const char *present,
+                                           const char *wanted, uid_t uid,
+                                           struct buf *warning)
+{
+    struct chain before = read_chain(directory, present, uid),
+                 after = read_chain(directory, wanted, uid);
+
+    if (before.count > 0 && after.count > 0 && !is_snakeoil(before.links[0]))
+        compare_chains(&before, &after, wanted, warning);
+    free_chain(&before);
+    free_chain(&after);
 }
 
 /* Closes the file. */

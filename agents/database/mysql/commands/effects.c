@@ -497,6 +497,10 @@ static void judge_value(const struct mysql_session *session,
         inspection_certificate_warn(mysql_paths_datadir(session->ocf), value,
                                     mysql_user_id(session->ocf),
                                     &setting->warning);
+    if (strcmp(name, "ssl_cert") == 0)
+        inspection_certificate_warn_successor(
+            mysql_paths_datadir(session->ocf), buf_text(&setting->running),
+            value, mysql_user_id(session->ocf), &setting->warning);
     if (strcmp(name, "ssl_ca") == 0)
         inspection_certificate_warn_authorities(
             mysql_paths_datadir(session->ocf), buf_text(&setting->running),

@@ -175,6 +175,10 @@ static int look(void *context, struct config_setting *setting)
     if (setting->rereads && value != NULL)
         inspection_certificate_warn(session->paths.data, value,
                                     session->paths.dir.uid, &setting->warning);
+    if (strcmp(name, "ssl_cert_file") == 0 && value != NULL)
+        inspection_certificate_warn_successor(
+            session->paths.data, buf_text(&setting->running), value,
+            session->paths.dir.uid, &setting->warning);
     if (strcmp(name, "ssl_ca_file") == 0 && value != NULL && *value != '\0')
         inspection_certificate_warn_authorities(
             session->paths.data, buf_text(&setting->running), value,

@@ -291,6 +291,10 @@ static void warn(const struct redis_session *redis,
     if (config_task_matches("tls-?(client-)cert-file", name))
         inspection_certificate_warn(redis->config.values[REDIS_SET_DIR], value,
                                     redis->config.uid, &setting->warning);
+    if (strcmp(name, "tls-cert-file") == 0)
+        inspection_certificate_warn_successor(
+            redis->config.values[REDIS_SET_DIR], buf_text(&setting->running),
+            value, redis->config.uid, &setting->warning);
     if (strcmp(name, "tls-ca-cert-file") == 0 && *value != '\0')
         inspection_certificate_warn_authorities(
             redis->config.values[REDIS_SET_DIR], buf_text(&setting->running),
