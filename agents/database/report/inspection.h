@@ -125,6 +125,13 @@ void inspection_certificate_warn_authorities(const char *directory,
                                              const char *wanted, uid_t uid,
                                              struct buf *warning);
 
+/* Adds sentences if the file `lists` lacks the revocation list of one of the `authorities`. A server that has
+ * any list demands one for each link of a client's chain. "": the server has none. */
+void inspection_certificate_warn_unlisted(const char *directory,
+                                          const char *authorities,
+                                          const char *lists, uid_t uid,
+                                          struct buf *warning);
+
 /* When PRECONDITION_CONNECTIONS is due. `most`: how many an application may have; 0: not known. */
 void inspection_connections(struct inspection *inspection, uint64_t used,
                             uint64_t most);

@@ -37,6 +37,7 @@
     F(OPENSSL_sk_num)                                                          \
     F(OPENSSL_sk_value)                                                        \
     F(GENERAL_NAMES_free)                                                      \
+    F(X509_CRL_get_issuer)                                                     \
     F(X509_CRL_free)                                                           \
     F(X509_free)
 
@@ -377,6 +378,50 @@ void inspection_certificate_warn_successor(const char *directory,
         compare_chains(&before, &after, wanted, warning);
     free_chain(&before);
     free_chain(&after);
+}
+
+/* Closes the file, which may be NULL. */
+static bool has_list_from(FILE *file, const X509_NAME *authority)
+{
+    bool found = false;
+
+    if (file == NULL)
+        return false;
+    for (X509_CRL *each;
+         !found && (each = library.PEM_read_X509_CRL(file, NULL, NULL,
+                                                     (char[]){""})) != NULL;
+         library.X509_CRL_free(each))
+        found = library.X509_NAME_cmp(library.X509_CRL_get_issuer(each),
+                                      authority) == 0;
+    fclose(file);
+    return found;
+}
+
+void inspection_certificate_warn_unlisted(const char *directory,
+                                          const char *authorities,
+                                          const char *lists, uid_t uid,
+                                          struct buf *warning)
+{
+    struct chain trusted = read_chain(directory, authorities, uid);
+    char date[DATE_BYTES];
+    size_t lacking = 0;
+
+    for (size_t i = 0; *lists != '\0' && i < trusted.count; i++) {
+        X509_NAME *name = library.X509_get_subject_name(trusted.links[i]);
+
+        if (find_lapse(trusted.links[i], date) != NULL ||
+            has_list_from(open_in(directory, lists, uid), name) ||
+            has_list_from(open_in(directory, authorities, uid), name))
+            continue;
+        buf_printf(warning, "%s",
+                   lacking++ > 0 ? ", "
+                                 : "No client can log in with a certificate "
+                                   "that depends on these authorities: ");
+        add_name(name, warning);
+    }
+    if (lacking > 0)
+        buf_printf(warning, ". Append their revocation lists to %s.", lists);
+    free_chain(&trusted);
 }
 
 /* Closes the file. */

@@ -10,6 +10,7 @@
 #include "agents/database/mysql/server/paths.h"
 #include "agents/database/mysql/server/user.h"
 #include "agents/database/order/order_task.h"
+#include "agents/database/report/inspection.h"
 
 #define FUNCTIONS(F)                                                           \
     F(TLS_method)                                                              \
@@ -41,12 +42,22 @@ static struct {
 static const struct library_function functions[] = {
     FUNCTIONS(LIBRARY_FUNCTION){0}};
 
-enum { CERT, KEY, AUTHORITY, REVOKED, CIPHER, VERSIONS, PASSPHRASE, SETTINGS };
+enum {
+    CERT,
+    KEY,
+    AUTHORITY,
+    REVOKED,
+    CIPHER,
+    VERSIONS,
+    PASSPHRASE,
+    REVOKED_DIR,
+    SETTINGS
+};
 enum { PIPE_BYTES = 1 << 17, FLIGHTS = 4 };
 
 static const char *const names[SETTINGS] = {
-    "ssl_cert",   "ssl_key",     "ssl_ca",        "ssl_crl",
-    "ssl_cipher", "tls_version", "ssl_passphrase"};
+    "ssl_cert",   "ssl_key",     "ssl_ca",         "ssl_crl",
+    "ssl_cipher", "tls_version", "ssl_passphrase", "ssl_crlpath"};
 
 /* A setting without a value is "", and each file has its whole path. */
 static void read_values(const struct ocf *ocf, const char *help,
@@ -180,6 +191,19 @@ static int try_values(const struct mysql_session *session, char *const *values)
     return rc;
 }
 
+static void warn_of_lists(const struct ocf *ocf, char *const *values)
+{
+    struct buf warning = {0};
+
+    if (*values[REVOKED_DIR] == '\0')
+        inspection_certificate_warn_unlisted(mysql_paths_datadir(ocf),
+                                             values[AUTHORITY], values[REVOKED],
+                                             mysql_user_id(ocf), &warning);
+    if (warning.len > 0)
+        printf("warning\t%s\n", buf_text(&warning));
+    buf_free(&warning);
+}
+
 int mysql_handshake_try(const struct mysql_session *session, const char *help)
 {
     struct argv values = {0};
@@ -190,6 +214,7 @@ int mysql_handshake_try(const struct mysql_session *session, const char *help)
         library.handle =
             library_open(LIBRARY_SSL, "", functions, why, sizeof why);
     read_values(session->ocf, help, &values);
+    warn_of_lists(session->ocf, values.words);
     const bool tries =
         *values.words[PASSPHRASE] == '\0' &&
         (*values.words[CERT] != '\0' || *values.words[KEY] != '\0');

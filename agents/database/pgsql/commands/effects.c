@@ -10,6 +10,7 @@
 #include "agents/database/pgsql/server/param.h"
 #include "agents/database/pgsql/server/site.h"
 #include "agents/database/pgsql/server/standby_settings.h"
+#include "agents/database/report/inspection.h"
 #include "agents/database/runtime/disk.h"
 #include "lib/mem.h"
 
@@ -287,6 +288,24 @@ bool pgsql_effects_tls_needs_start(const struct pgsql_session *session,
     free(quoted);
     buf_free(&key);
     return !plain;
+}
+
+void pgsql_effects_warn_of_lists(const struct pgsql_paths *paths,
+                                 const char *path)
+{
+    struct buf lists = {0}, authorities = {0}, warning = {0};
+
+    pgsql_effects_read(paths, path, "ssl_crl_file", &lists);
+    if (lists.len > 0 && !will_be(paths, path, "ssl_crl_dir", "?*") &&
+        pgsql_effects_read(paths, path, "ssl_ca_file", &authorities) == 0)
+        inspection_certificate_warn_unlisted(
+            paths->data, buf_text(&authorities), buf_text(&lists),
+            paths->dir.uid, &warning);
+    if (warning.len > 0)
+        printf("warning\t%s\n", buf_text(&warning));
+    buf_free(&lists);
+    buf_free(&authorities);
+    buf_free(&warning);
 }
 
 /* A reload takes all files. The agent reloads whenever it writes one of its own. */

@@ -27,4 +27,8 @@ int pgsql_effects_check_rules(const struct pgsql_session *session,
 bool pgsql_effects_tls_needs_start(const struct pgsql_session *session,
                                    const char *path);
 
+/* Prints a warning if that file trusts an authority whose revocation list it lacks. */
+void pgsql_effects_warn_of_lists(const struct pgsql_paths *paths,
+                                 const char *path);
+
 #endif

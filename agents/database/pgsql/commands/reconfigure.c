@@ -234,6 +234,8 @@ static int try_file(void *context, const char *path, const char *const *words)
     argv_free(&argv);
     if (rc != 0 || session->conn == NULL)
         return rc;
+    if (tls)
+        pgsql_effects_warn_of_lists(paths, path);
     if (tls && pgsql_effects_tls_needs_start(session, path))
         puts("restart\tssl\nnote\tThe key has a passphrase, so only a restart "
              "changes TLS. With ssl_passphrase_command_supports_reload=on, a "
