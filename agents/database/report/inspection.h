@@ -132,6 +132,9 @@ void inspection_certificate_warn_unlisted(const char *directory,
                                           const char *lists, uid_t uid,
                                           struct buf *warning);
 
+/* Whether that file's certificate names its purposes, and a client's login is not among them. */
+bool inspection_certificate_excludes_clients(const char *path, uid_t uid);
+
 /* When PRECONDITION_CONNECTIONS is due. `most`: how many an application may have; 0: not known. */
 void inspection_connections(struct inspection *inspection, uint64_t used,
                             uint64_t most);

@@ -30,6 +30,7 @@
     F(PEM_read_X509_CRL)                                                       \
     F(X509_CRL_get0_nextUpdate)                                                \
     F(X509_check_host)                                                         \
+    F(X509_get_extended_key_usage)                                             \
     F(X509_check_ip)                                                           \
     F(X509_get_ext_d2i)                                                        \
     F(ASN1_STRING_get0_data)                                                   \
@@ -378,6 +379,17 @@ void inspection_certificate_warn_successor(const char *directory,
         compare_chains(&before, &after, wanted, warning);
     free_chain(&before);
     free_chain(&after);
+}
+
+bool inspection_certificate_excludes_clients(const char *path, uid_t uid)
+{
+    struct chain chain = read_chain("", path, uid);
+    const bool excludes = chain.count > 0 &&
+                          (library.X509_get_extended_key_usage(chain.links[0]) &
+                           XKU_SSL_CLIENT) == 0;
+
+    free_chain(&chain);
+    return excludes;
 }
 
 /* Closes the file, which may be NULL. */

@@ -9,6 +9,7 @@
 #include "agents/database/redis/server/accepted.h"
 #include "agents/database/redis/server/paths.h"
 #include "agents/database/redis/session.h"
+#include "agents/database/report/inspection.h"
 
 enum { HANDSHAKE_MS = 3000, HANDSHAKES = 20 };
 enum { DEFAULT_TIMEOUT_S = 60, DEFAULT_PING_S = 10 };
@@ -356,6 +357,33 @@ static int check_trust(const struct redis_session *redis, const char *path)
     return rc;
 }
 
+/* A standby shows its server's certificate, unless it has another. Public authorities issue them only for servers. */
+static int check_purpose(const struct redis_session *redis, const char *path,
+                         const char *const *words)
+{
+    char fault[REDIS_CONFIG_WHY_BYTES], verifies[REDIS_TLS_PATH_BYTES];
+    struct redis_config wanted;
+    struct redis_tls_files tls;
+
+    while (*words != NULL && !config_task_matches("tls-*", *words))
+        words++;
+    read_word(path, redis->config.uid, "tls-auth-clients", verifies);
+    if (*words == NULL || strcasecmp(verifies, "no") == 0 ||
+        redis_config_read(path, redis->config.uid, &wanted, fault) != 0 ||
+        !redis_config_replicates_with_tls(&wanted))
+        return 0;
+    read_tls_files(path, &wanted, &tls);
+    const int rc =
+        inspection_certificate_excludes_clients(tls.cert, tls.uid) &&
+        ORDER_TASK_FAIL("no standby could log in with %s, which lacks the "
+                        "purpose clientAuth: also set tls-client-cert-file and "
+                        "tls-client-key-file to a certificate that has it",
+                        tls.cert);
+
+    explicit_bzero(&tls, sizeof tls);
+    return rc;
+}
+
 int redis_file_check_try(void *context, const char *path,
                          const char *const *words)
 {
@@ -369,7 +397,8 @@ int redis_file_check_try(void *context, const char *path,
     return redis->conn != NULL &&
            (check_timeout(redis, path) != 0 || check_saves(redis, path) != 0 ||
             check_users(redis, path) != 0 ||
-            (edits && check_trust(redis, path) != 0) ||
+            (edits && (check_purpose(redis, path, words) != 0 ||
+                       check_trust(redis, path) != 0)) ||
             check_data_fit(redis, path, edits) != 0);
 }
 
