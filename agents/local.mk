@@ -72,6 +72,8 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/common/runfile.c agents/common/runfile.h \
 	agents/database/node/action.c agents/database/node/action.h \
 	agents/database/runtime/budget.c agents/database/runtime/budget.h \
+	agents/database/order/config_certificate.c agents/database/order/config_certificate.h \
+	agents/database/server/pem.c agents/database/server/pem.h \
 	agents/database/order/config_file.c agents/database/order/config_file.h \
 	agents/database/order/config_secret.c agents/database/order/config_secret.h \
 	agents/database/order/config_task.c agents/database/order/config_task.h \

@@ -153,34 +153,33 @@ static int restart(struct config_change *change)
                                                    CONFIG_IS(change, UNDOES)});
 }
 
-/* Whether the server has started with the new file without this command, as after a boot. Call it when
+enum running { RUNS_OLD, RUNS_NEW, RUNS_UNKNOWN };
+
+/* A server may have started with the new file without this command, as after a boot. Call this when
  * the old file is back: the server then reports a changed setting as pending. */
-static bool has_started_with_change(struct config_change *change,
-                                    const char *node)
+static enum running find_running(struct config_change *change, const char *node)
 {
     const struct order *order = change->order;
     struct group group;
-    bool found = false;
 
     if (!CONFIG_IS(change, CONFIG_OF("pending", node)) ||
         CONFIG_IS(change, CONFIG_OF("restarted", node)))
-        return false;
+        return RUNS_OLD;
     group_read_now(&group, order->call, order->name, true);
     json_t *member = tree_find(group.tree, "members", "node", node);
-
-    if (member == NULL ||
-        !reports_await_settings(&group, order->call->run_dir, member))
-        change->left = report_failure(
-            true,
-            "%s has the old file back, but its monitor has not reported "
-            "whether the server runs with the new settings. If hotwarm status "
-            "shows that it needs a restart, type: hotwarm restart %s",
-            node, order->name);
+    enum running found =
+        member != NULL &&
+                reports_await_settings(&group, order->call->run_dir, member)
+            ? RUNS_OLD
+            : RUNS_UNKNOWN;
     char *names = strdup(tree_get_text(member, "pending_settings")),
          *rest = names;
 
-    for (const char *name; !found && (name = strsep(&rest, ", ")) != NULL;)
-        found = *name != '\0' && config_state_find_word(change, name) != NULL;
+    for (const char *name;
+         found == RUNS_OLD && (name = strsep(&rest, ", ")) != NULL;) {
+        if (*name != '\0' && config_state_find_word(change, name) != NULL)
+            found = RUNS_NEW;
+    }
     free(names);
     group_free(&group);
     return found;
@@ -196,8 +195,22 @@ static int undo_on(struct config_change *change, const char *node)
         change->left = report_failure(
             true, "%s: %s; take the change back with set, reset or hba", node,
             order->answers[0].text);
-    if (code == COMMAND_GOOD && (says(order->answers, "restart") ||
-                                 has_started_with_change(change, node)))
+    if (code != COMMAND_GOOD)
+        return code;
+    const enum running running =
+        says(order->answers, "restart") ? RUNS_NEW : find_running(change, node);
+
+    /* The note "applied" stays, so that an undo that is repeated asks again. */
+    if (running == RUNS_UNKNOWN) {
+        change->left = report_failure(
+            true,
+            "%s has the old file back, but its monitor has not reported "
+            "whether the server runs with the new settings. If hotwarm status "
+            "shows that it needs a restart, type: hotwarm restart %s",
+            node, order->name);
+        return COMMAND_GOOD;
+    }
+    if (running == RUNS_NEW)
         code = order_note(order, CONFIG_OF("restarted", node), "1");
     return code == COMMAND_GOOD
                ? order_note(order, CONFIG_OF("applied", node), "")

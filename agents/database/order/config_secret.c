@@ -13,13 +13,20 @@ static const char NAMES[] =
 /* Names that match NAMES, but hold no secret: the path of a key, and flags. */
 static const char HARMLESS[] = "@(*ssl[_-]key|*primary[_-]key|secure[_-]auth)";
 
-/* Secrets that no name announces. Each follows the first `lead` after a `context`. */
+/* Secrets that no name announces. Each follows the first `lead` after a word that begins with `program`. */
 static const struct {
-    const char *context, *lead;
-} unnamed[] = {{"://", "sig="},        {"://", "Signature="},
-               {"openssl ", " -k "},   {"openssl ", " -K "},
-               {"7z", " -p"},          {"zip ", " -P"},
-               {"redis-cli ", " -a "}, {"smbclient ", " -U"}};
+    const char *program, *lead;
+} unnamed[] = {{"", "&sig="},
+               {"", "?sig="},
+               {"", "Signature="},
+               {"openssl ", " -k "},
+               {"openssl ", " -K "},
+               {"7z", " -p"},
+               {"zip ", " -P"},
+               {"zip -", "P "},
+               {"redis-cli ", " -a "},
+               {"smbclient ", " -U"},
+               {"smbclient ", " --user"}};
 
 static bool matches(const char *pattern, const char *text)
 {
@@ -69,6 +76,15 @@ static size_t open_length(const char *line)
     return strlen(line);
 }
 
+static const char *find_word_start(const char *line, const char *start)
+{
+    const char *at = strstr(line, start);
+
+    while (at != NULL && at > line && isalnum((unsigned char)at[-1]))
+        at = strstr(at + 1, start);
+    return at;
+}
+
 void config_secret_hide(const char *text, struct buf *shown)
 {
     struct buf line = {0};
@@ -78,7 +94,7 @@ void config_secret_hide(const char *text, struct buf *shown)
 
     for (size_t i = 0; i < sizeof unnamed / sizeof unnamed[0]; i++) {
         const char *lead = unnamed[i].lead,
-                   *at = strstr(buf_text(&line), unnamed[i].context);
+                   *at = find_word_start(buf_text(&line), unnamed[i].program);
 
         if (at == NULL || (at = strstr(at, lead)) == NULL)
             continue;

@@ -108,33 +108,6 @@ void inspection_trait(struct inspection *inspection, enum precondition row,
 void inspection_certificate(struct inspection *inspection, const char *path,
                             uid_t uid);
 
-/* Adds a sentence if that file's certificate, or else its revocation list, is not valid now. A relative name is in `directory`. */
-void inspection_certificate_warn(const char *directory, const char *name,
-                                 uid_t uid, struct buf *warning);
-
-/* Adds sentences if a client that verifies the certificate in `present` may refuse the one in `wanted`: for its
- * authority, or its names. Hardly any client verifies the certificate that Debian has generated. */
-void inspection_certificate_warn_successor(const char *directory,
-                                           const char *present,
-                                           const char *wanted, uid_t uid,
-                                           struct buf *warning);
-
-/* Adds a sentence if the file `wanted` lacks an authority of the file `present`. */
-void inspection_certificate_warn_authorities(const char *directory,
-                                             const char *present,
-                                             const char *wanted, uid_t uid,
-                                             struct buf *warning);
-
-/* Adds sentences if the file `lists` lacks the revocation list of one of the `authorities`. A server that has
- * any list demands one for each link of a client's chain. "": the server has none. */
-void inspection_certificate_warn_unlisted(const char *directory,
-                                          const char *authorities,
-                                          const char *lists, uid_t uid,
-                                          struct buf *warning);
-
-/* Whether that file's certificate names its purposes, and a client's login is not among them. */
-bool inspection_certificate_excludes_clients(const char *path, uid_t uid);
-
 /* When PRECONDITION_CONNECTIONS is due. `most`: how many an application may have; 0: not known. */
 void inspection_connections(struct inspection *inspection, uint64_t used,
                             uint64_t most);

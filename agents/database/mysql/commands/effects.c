@@ -9,13 +9,14 @@
 
 #include "agents/database/mysql/commands/preview.h"
 #include "agents/database/mysql/commands/variable.h"
+#include "agents/database/mysql/report/inspect.h"
 #include "agents/database/mysql/server/account.h"
 #include "agents/database/mysql/server/login.h"
 #include "agents/database/mysql/server/overrides.h"
 #include "agents/database/mysql/server/param.h"
 #include "agents/database/mysql/server/paths.h"
 #include "agents/database/mysql/server/user.h"
-#include "agents/database/report/inspection.h"
+#include "agents/database/order/config_certificate.h"
 
 enum { OPEN_TABLES_MS = 30000 };
 
@@ -222,7 +223,7 @@ static void judge_access(struct mysql_conn *conn,
         name_accounts(conn,
                       "host = 'localhost' AND authentication_string NOT REGEXP "
                       "'^$|invalid|INVALID|THISISNOT' AND user NOT IN (SELECT "
-                      "user FROM mysql.user WHERE host = '127.0.0.1')",
+                      "user FROM mysql.user WHERE '127.0.0.1' LIKE host)",
                       "admits these accounts only on the socket, and no longer "
                       "over TCP from 127.0.0.1",
                       setting);
@@ -412,8 +413,8 @@ static void judge_row_image(struct mysql_conn *conn,
 {
     if (strcmp(setting->name, "binlog_row_image") == 0 &&
         config_task_matches("@(n*|1)", setting->value) &&
-        mysql_conn_count(conn, "SELECT count(*) FROM information_schema.tables "
-                               "WHERE table_type = 'SYSTEM VERSIONED'") > 0)
+        mysql_conn_count(conn,
+                         "SELECT count(*) " MYSQL_INSPECT_VERSIONED_BLOBS) > 0)
         buf_printf(&setting->refusal,
                    "would make the standbys lose the TEXT and BLOB values in "
                    "the history of system-versioned tables: set "
@@ -494,15 +495,14 @@ static void judge_value(const struct mysql_session *session,
         need_file(session->ocf, mysql_paths_datadir(session->ocf), value,
                   &setting->refusal);
     if (config_task_matches("ssl_@(cert|crl)", name))
-        inspection_certificate_warn(mysql_paths_datadir(session->ocf), value,
-                                    mysql_user_id(session->ocf),
-                                    &setting->warning);
+        config_certificate_warn(mysql_paths_datadir(session->ocf), value,
+                                mysql_user_id(session->ocf), &setting->warning);
     if (strcmp(name, "ssl_cert") == 0)
-        inspection_certificate_warn_successor(
+        config_certificate_warn_successor(
             mysql_paths_datadir(session->ocf), buf_text(&setting->running),
             value, mysql_user_id(session->ocf), &setting->warning);
     if (strcmp(name, "ssl_ca") == 0)
-        inspection_certificate_warn_authorities(
+        config_certificate_warn_authorities(
             mysql_paths_datadir(session->ocf), buf_text(&setting->running),
             value, mysql_user_id(session->ocf), &setting->warning);
     if (!config_task_matches("plugin_load*", name) ||

@@ -9,8 +9,8 @@
 #include "agents/database/mysql/commands/preview.h"
 #include "agents/database/mysql/server/paths.h"
 #include "agents/database/mysql/server/user.h"
+#include "agents/database/order/config_certificate.h"
 #include "agents/database/order/order_task.h"
-#include "agents/database/report/inspection.h"
 
 #define FUNCTIONS(F)                                                           \
     F(TLS_method)                                                              \
@@ -196,9 +196,9 @@ static void warn_of_lists(const struct ocf *ocf, char *const *values)
     struct buf warning = {0};
 
     if (*values[REVOKED_DIR] == '\0')
-        inspection_certificate_warn_unlisted(mysql_paths_datadir(ocf),
-                                             values[AUTHORITY], values[REVOKED],
-                                             mysql_user_id(ocf), &warning);
+        config_certificate_warn_unlisted(mysql_paths_datadir(ocf),
+                                         values[AUTHORITY], values[REVOKED],
+                                         mysql_user_id(ocf), &warning);
     if (warning.len > 0)
         printf("warning\t%s\n", buf_text(&warning));
     buf_free(&warning);

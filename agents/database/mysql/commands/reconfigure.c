@@ -25,7 +25,7 @@ static const char GROUPS[] =
 /* SET GLOBAL would be wrong for the node's role, or would not have the effect of a start. */
 static const char AT_START[] =
     "@(slave_*|replica_*|binlog_format|event_scheduler|" MYSQL_TRUST
-    "|innodb_@(buffer_pool_size|monitor_*)|ssl_*|tls_*|plugin_load?(_add))";
+    "|innodb_buffer_pool_size|ssl_*|tls_*|plugin_load?(_add))";
 
 /* They shape new tables, and the binary log does not carry them. After SET GLOBAL, a standby's replication
  * threads and the primary's open sessions would keep the old value. */
@@ -127,6 +127,14 @@ static void look_for_plugin(struct mysql_conn *conn,
             "uninstall it, or reset the setting that loads it");
 }
 
+/* SET GLOBAL takes no list of InnoDB's counters, and turns none off. */
+static bool needs_start_for_counters(struct config_setting *setting)
+{
+    return strcmp(setting->name, "innodb_monitor_enable") == 0 &&
+           (setting->value == NULL || strpbrk(setting->value, ",; ") != NULL ||
+            setting->running.len > 0);
+}
+
 /* In a file, MariaDB would take a name that lacks its last letters. */
 static int look(void *context, struct config_setting *setting)
 {
@@ -154,6 +162,7 @@ static int look(void *context, struct config_setting *setting)
          (mysql_conn_is_mariadb(conn) &&
           config_task_matches(OF_TABLES, setting->name)) ||
          strcmp(setting->name, "default_storage_engine") == 0 ||
+         needs_start_for_counters(setting) ||
          (setting->value == NULL &&
           config_task_matches(DERIVED, setting->name)) ||
          (strcmp(setting->name, "max_user_connections") == 0 &&

@@ -455,15 +455,26 @@ static bool check_keys(const struct check *check)
         "DESC LIMIT 3");
 }
 
-/* Reading all tables' columns is slow. It is left out unless such a table has ever been written. */
+/* Reading all tables' columns is slow, so each query has a cheaper one before it. The registry has a row for
+ * each transaction that has changed a table with transaction-precise history. */
 static bool check_history(const struct check *check)
 {
+    struct mysql_conn *conn = check->conn;
+
     if (!check->mariadb)
         return true;
-    if (mysql_conn_count(check->conn,
-                         "SELECT EXISTS (SELECT 1 FROM "
-                         "mysql.transaction_registry)") == 0)
-        return mysql_conn_errno(check->conn) == 0;
+    if (mysql_conn_count(conn, "SELECT @@GLOBAL.binlog_row_image='NOBLOB'") >
+            0 &&
+        !report_briefly(check,
+                        "SELECT DISTINCT CONCAT('binlog_row_image=NOBLOB keeps "
+                        "values out of the history of ', "
+                        "table_schema, '.', table_name, ' on the standbys') AS "
+                        "text " MYSQL_INSPECT_VERSIONED_BLOBS " LIMIT 3"))
+        return false;
+    if (mysql_conn_count(
+            conn,
+            "SELECT NOT EXISTS (SELECT 1 FROM mysql.transaction_registry)") > 0)
+        return true;
     return report_briefly(
         check,
         "SELECT CONCAT('the table ', table_schema, '.', table_name, ' has "

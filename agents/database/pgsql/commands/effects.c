@@ -6,11 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agents/database/order/config_certificate.h"
 #include "agents/database/order/config_task.h"
 #include "agents/database/pgsql/server/param.h"
 #include "agents/database/pgsql/server/site.h"
 #include "agents/database/pgsql/server/standby_settings.h"
-#include "agents/database/report/inspection.h"
 #include "agents/database/runtime/disk.h"
 #include "lib/mem.h"
 
@@ -298,9 +298,9 @@ void pgsql_effects_warn_of_lists(const struct pgsql_paths *paths,
     pgsql_effects_read(paths, path, "ssl_crl_file", &lists);
     if (lists.len > 0 && !will_be(paths, path, "ssl_crl_dir", "?*") &&
         pgsql_effects_read(paths, path, "ssl_ca_file", &authorities) == 0)
-        inspection_certificate_warn_unlisted(
-            paths->data, buf_text(&authorities), buf_text(&lists),
-            paths->dir.uid, &warning);
+        config_certificate_warn_unlisted(paths->data, buf_text(&authorities),
+                                         buf_text(&lists), paths->dir.uid,
+                                         &warning);
     if (warning.len > 0)
         printf("warning\t%s\n", buf_text(&warning));
     buf_free(&lists);

@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agents/database/order/config_certificate.h"
 #include "agents/database/pgsql/commands/effects.h"
 #include "agents/database/pgsql/server/param.h"
 #include "agents/database/pgsql/server/pgbouncer.h"
 #include "agents/database/pgsql/server/standby_settings.h"
-#include "agents/database/report/inspection.h"
 
 enum { ARCHIVE_MS = 30000 };
 
@@ -173,14 +173,14 @@ static int look(void *context, struct config_setting *setting)
             "subscriptions. The agent keeps it at 10 s on the standbys.");
     setting->rereads = config_task_matches("ssl_@(cert|crl)_file", name);
     if (setting->rereads && value != NULL)
-        inspection_certificate_warn(session->paths.data, value,
-                                    session->paths.dir.uid, &setting->warning);
+        config_certificate_warn(session->paths.data, value,
+                                session->paths.dir.uid, &setting->warning);
     if (strcmp(name, "ssl_cert_file") == 0 && value != NULL)
-        inspection_certificate_warn_successor(
+        config_certificate_warn_successor(
             session->paths.data, buf_text(&setting->running), value,
             session->paths.dir.uid, &setting->warning);
     if (strcmp(name, "ssl_ca_file") == 0 && value != NULL && *value != '\0')
-        inspection_certificate_warn_authorities(
+        config_certificate_warn_authorities(
             session->paths.data, buf_text(&setting->running), value,
             session->paths.dir.uid, &setting->warning);
     setting->restarts = pgsql_conn_number(conn, "restarts") == 1 || commits;

@@ -4,12 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agents/database/order/config_certificate.h"
 #include "agents/database/redis/commands/spelling.h"
 #include "agents/database/redis/report/accounts.h"
 #include "agents/database/redis/server/accepted.h"
 #include "agents/database/redis/server/paths.h"
 #include "agents/database/redis/session.h"
-#include "agents/database/report/inspection.h"
 
 enum { HANDSHAKE_MS = 3000, HANDSHAKES = 20 };
 enum { DEFAULT_TIMEOUT_S = 60, DEFAULT_PING_S = 10 };
@@ -166,11 +166,11 @@ static int check_data_fit(const struct redis_session *redis, const char *path,
     if (makes_room(redis, path, needed - bytes))
         return printf("warning\tmaxmemory is less than the data need, so the "
                       "primary evicts keys at once.\n") < 0;
-    return ORDER_TASK_FAIL("maxmemory would be %s, so the primary would evict "
-                           "keys or refuse writes: set at least %jumb, or for "
-                           "a cache also maxmemory-policy=allkeys-lru",
-                           wanted.values[REDIS_SET_MAXMEMORY],
-                           (uintmax_t)(needed >> 20) + 1);
+    return ORDER_TASK_FAIL(
+        "maxmemory would be %s, so the primary would evict "
+        "keys or refuse writes: set at least %jumb, or for "
+        "a cache that may lose any key also maxmemory-policy=allkeys-lru",
+        wanted.values[REDIS_SET_MAXMEMORY], (uintmax_t)(needed >> 20) + 1);
 }
 
 static uintmax_t read_number(const char *path, uid_t uid, const char *name,
@@ -374,7 +374,7 @@ static int check_purpose(const struct redis_session *redis, const char *path,
         return 0;
     read_tls_files(path, &wanted, &tls);
     const int rc =
-        inspection_certificate_excludes_clients(tls.cert, tls.uid) &&
+        config_certificate_excludes_clients(tls.cert, tls.uid) &&
         ORDER_TASK_FAIL("no standby could log in with %s, which lacks the "
                         "purpose clientAuth: also set tls-client-cert-file and "
                         "tls-client-key-file to a certificate that has it",

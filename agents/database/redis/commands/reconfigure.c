@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agents/common/runfile.h"
+#include "agents/database/order/config_certificate.h"
 #include "agents/database/redis/commands/append_only.h"
 #include "agents/database/redis/commands/file_check.h"
 #include "agents/database/redis/commands/spelling.h"
@@ -14,7 +15,6 @@
 #include "agents/database/redis/server/param.h"
 #include "agents/database/redis/server/paths.h"
 #include "agents/database/redis/session.h"
-#include "agents/database/report/inspection.h"
 #include "agents/database/runtime/disk.h"
 #include "agents/database/runtime/run_dir.h"
 
@@ -289,14 +289,14 @@ static void warn(const struct redis_session *redis,
                    "unixsocketperm locks out the users who could write to the "
                    "socket only with the old mode.");
     if (config_task_matches("tls-?(client-)cert-file", name))
-        inspection_certificate_warn(redis->config.values[REDIS_SET_DIR], value,
-                                    redis->config.uid, &setting->warning);
+        config_certificate_warn(redis->config.values[REDIS_SET_DIR], value,
+                                redis->config.uid, &setting->warning);
     if (strcmp(name, "tls-cert-file") == 0)
-        inspection_certificate_warn_successor(
-            redis->config.values[REDIS_SET_DIR], buf_text(&setting->running),
-            value, redis->config.uid, &setting->warning);
+        config_certificate_warn_successor(redis->config.values[REDIS_SET_DIR],
+                                          buf_text(&setting->running), value,
+                                          redis->config.uid, &setting->warning);
     if (strcmp(name, "tls-ca-cert-file") == 0 && *value != '\0')
-        inspection_certificate_warn_authorities(
+        config_certificate_warn_authorities(
             redis->config.values[REDIS_SET_DIR], buf_text(&setting->running),
             value, redis->config.uid, &setting->warning);
     if (strcmp(name, "requirepass") == 0)

@@ -38,6 +38,10 @@ static void a_secret_within_a_value_is_cut_off(void **state)
                  "azcopy cp %p 'https://host/%f?sp=cw&sig (hidden)");
     assert_shown("openssl enc -aes256 -k x -in %p",
                  "openssl enc -aes256 -k (hidden)");
+    assert_shown("SAS='sv=1&sig=x'; azcopy", "SAS='sv=1&sig (hidden)");
+    assert_shown("zip -qP x /wal/%f.zip %p", "zip -qP (hidden)");
+    assert_shown("smbclient //a/b --user=me%x",
+                 "smbclient //a/b --user (hidden)");
     assert_shown("7za a -px /wal/%f.7z %p", "7za a -p (hidden)");
     assert_shown("smbclient //a/b -U me%x", "smbclient //a/b -U (hidden)");
     assert_shown("curl -H 'Authorization: Bearer x'",
@@ -65,6 +69,7 @@ static void other_lines_stay(void **state)
         "archive_command = 'pgbackrest --pg1-path=\"$PWD\" archive-push %p'",
         "archive_command = 'sudo -u backup rsync -u %p vault:wal/'",
         "archive_command = 'mkdir -p /wal && gzip -k %p'",
+        "archive_command = 'gzip -k %p && scp -P 2222 %p.gz vault:'",
         "host all all 10.0.0.0/8 password",
         "app.url = 'https://host:8443/path'"};
 
