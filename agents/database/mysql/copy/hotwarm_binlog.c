@@ -8,7 +8,8 @@
  *   play HAVE UNTIL REACHED ERRORS
  *                           prints one log with the transactions beyond HAVE, up to the first one at or after UNTIL,
  *                           in microseconds. The file REACHED gets the times of the last one and of the next. Before a
- *                           statement that was logged with an error is printed, ERRORS gets a line with that number
+ *                           statement that was logged with an error is printed, ERRORS gets a line with that number.
+ *                           It leaves out the tables of HAVE's line "remote TABLES": see log_reader_maps
  *
  * The last two read lines "whole PATH" or "timed PATH". UNTIL does not apply to the former. The arguments with GTIDs are
  * files with a line "gtids TEXT". SERVER also has the lines that repository.h lists. log_reader.h explains DECRYPT.
@@ -383,6 +384,7 @@ static int meets(char **words)
 
 static uint64_t until_us, reached_us, next_us;
 static FILE *errors;
+static char *remote;
 
 static bool print_event(struct log_reader *log, bool begins, bool timed)
 {
@@ -397,7 +399,7 @@ static bool print_event(struct log_reader *log, bool begins, bool timed)
     reached_us = log->time_us;
     if (prints && log_reader_error(log) != 0)
         fprintf(errors, "%u\n", log_reader_error(log));
-    if (prints) {
+    if (prints && !log_reader_maps(log, remote)) {
         log_reader_hide_start(log);
         put_format(log, stdout);
         log_reader_put_split(log, STATEMENT_BYTES, stdout);
@@ -408,6 +410,7 @@ static bool print_event(struct log_reader *log, bool begins, bool timed)
 static int play(char **words)
 {
     job.have = read_gtids(words[0], "gtids");
+    remote = read_fact(words[0], "remote");
     until_us = strtoull(words[1], NULL, 10);
     errors = fopen(words[3], "we");
     if (errors == NULL)

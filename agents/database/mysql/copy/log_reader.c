@@ -272,6 +272,27 @@ unsigned log_reader_error(const struct log_reader *log)
                : 0;
 }
 
+/* body: id (6)  flags (2)  and for the database and the table: length (1)  name  0 */
+bool log_reader_maps(const struct log_reader *log, const char *tables)
+{
+    struct buf name = {0};
+    size_t at = BODY_AT + 8;
+
+    if (*tables == '\0' || log->event.data[TYPE_AT] != TABLE_MAP)
+        return false;
+    for (const char *end = ".;"; *end != '\0'; end++, at++) {
+        for (size_t left = number_at(&log->event, at++, 1); left > 0; left--)
+            buf_printf(&name, "%02" PRIX64, number_at(&log->event, at++, 1));
+        buf_printf(&name, "%c", *end);
+    }
+    const char *found = strstr(tables, buf_text(&name));
+
+    while (found != NULL && found != tables && found[-1] != ';')
+        found = strstr(found + 1, buf_text(&name));
+    buf_free(&name);
+    return found != NULL;
+}
+
 /* Written, updated and deleted rows in two versions; MySQL's partial updates; MariaDB's compressed rows. */
 static bool has_rows(unsigned type)
 {

@@ -56,6 +56,10 @@ enum log_event log_reader_next(struct log_reader *log);
 /* The error with which the current event's statement has failed after it had changed something, or 0. */
 unsigned log_reader_error(const struct log_reader *log);
 
+/* Whether the current event maps a table of this list, which has "DATABASE.TABLE;" for each, with both names in hex.
+ * Without that event, a replica skips the table's rows. */
+bool log_reader_maps(const struct log_reader *log, const char *tables);
+
 /* Writes the current event of a transaction, and ends a statement whenever its rows have reached `bytes`. The rest
  * follows as another statement of the same transaction. */
 void log_reader_put_split(struct log_reader *log, size_t bytes, FILE *file);
