@@ -64,13 +64,24 @@ static bool add_outside(const struct ocf *ocf, struct mysql_conn *conn,
     return true;
 }
 
+/* The files that the server only reads. No copy and no backup has them. */
 static void add_own_files(const struct ocf *ocf, struct buf *text)
 {
+    static const char *const options[] = {"init_file",
+                                          "ft_stopword_file",
+                                          "des_key_file",
+                                          "ssl_capath",
+                                          "ssl_crlpath",
+                                          "gssapi_keytab_path",
+                                          "hashicorp_key_management_vault_ca",
+                                          "validate_password.dictionary_file"};
     char path[MYSQL_PATH_BYTES];
 
     add(text, "own_file", ocf_text(ocf, MYSQL_CONFIG));
-    if (mysql_paths_option(ocf, "init_file", path))
-        add(text, "own_file", path);
+    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
+        if (mysql_paths_option(ocf, options[i], path))
+            add(text, "own_file", path);
+    }
 }
 
 int mysql_copy_input_layout(const struct ocf *ocf, struct mysql_conn *conn)
