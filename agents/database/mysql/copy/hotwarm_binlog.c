@@ -9,7 +9,8 @@
  *                           prints one log with the transactions beyond HAVE, up to the first one at or after UNTIL,
  *                           in microseconds. The file REACHED gets the times of the last one and of the next. Before a
  *                           statement that was logged with an error is printed, ERRORS gets a line with that number.
- *                           It leaves out the tables of HAVE's line "remote TABLES": see log_reader_maps
+ *                           It leaves out the tables of HAVE's line "remote TABLES" (log_reader_maps), each until a statement
+ *                           names it. If there were any, REACHED gets a second line with the rest
  *
  * The last two read lines "whole PATH" or "timed PATH". UNTIL does not apply to the former. The arguments with GTIDs are
  * files with a line "gtids TEXT". SERVER also has the lines that repository.h lists. log_reader.h explains DECRYPT.
@@ -399,6 +400,8 @@ static bool print_event(struct log_reader *log, bool begins, bool timed)
     reached_us = log->time_us;
     if (prints && log_reader_error(log) != 0)
         fprintf(errors, "%u\n", log_reader_error(log));
+    if (prints)
+        log_reader_drop_named(log, remote);
     if (prints && !log_reader_maps(log, remote)) {
         log_reader_hide_start(log);
         put_format(log, stdout);
@@ -411,6 +414,8 @@ static int play(char **words)
 {
     job.have = read_gtids(words[0], "gtids");
     remote = read_fact(words[0], "remote");
+    const bool skips = *remote != '\0';
+
     until_us = strtoull(words[1], NULL, 10);
     errors = fopen(words[3], "we");
     if (errors == NULL)
@@ -424,6 +429,7 @@ static int play(char **words)
     if (reached == NULL ||
         fprintf(reached, "%" PRIu64 " %" PRIu64 "\n", reached_us, next_us) <
             0 ||
+        (skips && fprintf(reached, "remote %s\n", remote) < 0) ||
         fclose(reached) != 0)
         return fail("cannot write", words[2]);
     return DONE;

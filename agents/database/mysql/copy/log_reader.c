@@ -1,10 +1,12 @@
 #include "agents/database/mysql/copy/log_reader.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -291,6 +293,53 @@ bool log_reader_maps(const struct log_reader *log, const char *tables)
         found = strstr(found + 1, buf_text(&name));
     buf_free(&name);
     return found != NULL;
+}
+
+static bool is_in_word(unsigned char each)
+{
+    return each < 128 && (isalnum(each) || each == '_');
+}
+
+/* A statement may spell other characters in its own character set, so only the name's first word is compared. */
+static bool has_first_word(const struct buf *event, size_t text_at,
+                           const char *hex)
+{
+    char word[256];
+    size_t len = 0;
+
+    while (len < sizeof word &&
+           sscanf(hex + 2 * len, "%2hhX", (unsigned char *)&word[len]) == 1 &&
+           is_in_word((unsigned char)word[len]))
+        len++;
+    for (size_t at = text_at; len > 0 && at + len <= event->len; at++) {
+        const unsigned char before = event->data[at - 1];
+
+        /* A number may be the version in a comment. */
+        if ((!is_in_word(before) || isdigit(before)) &&
+            strncasecmp((const char *)event->data + at, word, len) == 0 &&
+            (at + len + CHECKSUM_BYTES == event->len ||
+             !is_in_word((unsigned char)number_at(event, at + len, 1))))
+            return true;
+    }
+    return len == 0;
+}
+
+/* body: as above, then length of the status (2)  status  schema  0  text */
+void log_reader_drop_named(const struct log_reader *log, char *tables)
+{
+    const struct buf *event = &log->event;
+    const unsigned type = event->data[TYPE_AT];
+    const size_t text_at = BODY_AT + 14 + number_at(event, BODY_AT + 8, 1) +
+                           number_at(event, BODY_AT + 11, 2);
+
+    if (type == MARIADB_COMPRESSED_QUERY)
+        *tables = '\0';
+    for (char *end; type == QUERY && (end = strchr(tables, ';')) != NULL;) {
+        if (has_first_word(event, text_at, tables + strcspn(tables, ".;") + 1))
+            memmove(tables, end + 1, strlen(end));
+        else
+            tables = end + 1;
+    }
 }
 
 /* Written, updated and deleted rows in two versions; MySQL's partial updates; MariaDB's compressed rows. */

@@ -60,6 +60,10 @@ unsigned log_reader_error(const struct log_reader *log);
  * Without that event, a replica skips the table's rows. */
 bool log_reader_maps(const struct log_reader *log, const char *tables);
 
+/* Removes from that list each table that the current event's statement may name. Without such a statement,
+ * a name cannot come to mean another table. */
+void log_reader_drop_named(const struct log_reader *log, char *tables);
+
 /* Writes the current event of a transaction, and ends a statement whenever its rows have reached `bytes`. The rest
  * follows as another statement of the same transaction. */
 void log_reader_put_split(struct log_reader *log, size_t bytes, FILE *file);
