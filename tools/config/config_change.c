@@ -200,7 +200,7 @@ static int undo_on(struct config_change *change, const char *node)
     const enum running running =
         says(order->answers, "restart") ? RUNS_NEW : find_running(change, node);
 
-    /* The note "applied" stays, so that an undo that is repeated asks again. */
+    /* The note "applied" stays. If another step fails too, the repeated undo asks again. */
     if (running == RUNS_UNKNOWN) {
         change->left = report_failure(
             true,

@@ -24,6 +24,8 @@ static const struct {
                {"7z", " -p"},
                {"zip ", " -P"},
                {"zip -", "P "},
+               {"unzip ", " -P"},
+               {"unzip -", "P "},
                {"redis-cli ", " -a "},
                {"smbclient ", " -U"},
                {"smbclient ", " --user"}};

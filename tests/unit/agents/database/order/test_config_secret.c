@@ -42,6 +42,7 @@ static void a_secret_within_a_value_is_cut_off(void **state)
     assert_shown("zip -qP x /wal/%f.zip %p", "zip -qP (hidden)");
     assert_shown("smbclient //a/b --user=me%x",
                  "smbclient //a/b --user (hidden)");
+    assert_shown("unzip -P x -p /wal/%f.zip", "unzip -P (hidden)");
     assert_shown("7za a -px /wal/%f.7z %p", "7za a -p (hidden)");
     assert_shown("smbclient //a/b -U me%x", "smbclient //a/b -U (hidden)");
     assert_shown("curl -H 'Authorization: Bearer x'",
