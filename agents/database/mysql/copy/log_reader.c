@@ -300,42 +300,54 @@ static bool is_in_word(unsigned char each)
     return each < 128 && (isalnum(each) || each == '_');
 }
 
-/* A statement may spell other characters in its own character set, so only the name's first word is compared. */
-static bool has_first_word(const struct buf *event, size_t text_at,
-                           const char *hex)
+static bool has_checksums(const struct log_reader *log)
 {
-    char word[256];
+    return number_at(&log->format, log->format.len - CHECKSUM_BYTES - 1, 1) ==
+           1;
+}
+
+/* A statement has its own character set. So only a name's first word is compared, and all characters beyond
+ * ASCII count as alike. */
+static bool may_name(const unsigned char *text, size_t text_len,
+                     const char *hex)
+{
+    unsigned char word[256] = {0};
     size_t len = 0;
 
     while (len < sizeof word &&
-           sscanf(hex + 2 * len, "%2hhX", (unsigned char *)&word[len]) == 1 &&
-           is_in_word((unsigned char)word[len]))
+           sscanf(hex + 2 * len, "%2hhX", &word[len]) == 1 &&
+           is_in_word(word[len]))
         len++;
-    for (size_t at = text_at; len > 0 && at + len <= event->len; at++) {
-        const unsigned char before = event->data[at - 1];
-
-        /* A number may be the version in a comment. */
-        if ((!is_in_word(before) || isdigit(before)) &&
-            strncasecmp((const char *)event->data + at, word, len) == 0 &&
-            (at + len + CHECKSUM_BYTES == event->len ||
-             !is_in_word((unsigned char)number_at(event, at + len, 1))))
+    for (size_t at = 0; at < text_len; at++) {
+        if (len == 0 && (word[0] < 128 ? text[at] == word[0] : text[at] >= 128))
+            return true;
+        /* A number before it may be the version in a comment. */
+        if (len > 0 && at + len <= text_len &&
+            (at == 0 || !is_in_word(text[at - 1]) || isdigit(text[at - 1])) &&
+            strncasecmp((const char *)text + at, (const char *)word, len) ==
+                0 &&
+            (at + len == text_len || !is_in_word(text[at + len])))
             return true;
     }
-    return len == 0;
+    return false;
 }
 
 /* body: as above, then length of the status (2)  status  schema  0  text */
 void log_reader_drop_named(const struct log_reader *log, char *tables)
 {
     const struct buf *event = &log->event;
-    const unsigned type = event->data[TYPE_AT];
-    const size_t text_at = BODY_AT + 14 + number_at(event, BODY_AT + 8, 1) +
-                           number_at(event, BODY_AT + 11, 2);
 
-    if (type == MARIADB_COMPRESSED_QUERY)
+    if (event->data[TYPE_AT] == MARIADB_COMPRESSED_QUERY)
         *tables = '\0';
-    for (char *end; type == QUERY && (end = strchr(tables, ';')) != NULL;) {
-        if (has_first_word(event, text_at, tables + strcspn(tables, ".;") + 1))
+    if (*tables == '\0' || event->data[TYPE_AT] != QUERY)
+        return;
+    const size_t from = BODY_AT + 14 + number_at(event, BODY_AT + 8, 1) +
+                        number_at(event, BODY_AT + 11, 2),
+                 to = event->len - (has_checksums(log) ? CHECKSUM_BYTES : 0);
+
+    for (char *end; from < to && (end = strchr(tables, ';')) != NULL;) {
+        if (may_name(event->data + from, to - from,
+                     tables + strcspn(tables, ".;") + 1))
             memmove(tables, end + 1, strlen(end));
         else
             tables = end + 1;
@@ -350,12 +362,6 @@ static bool has_rows(unsigned type)
 }
 
 /* The format ends with the kind of the checksums (1), and room for one. */
-static bool has_checksums(const struct log_reader *log)
-{
-    return number_at(&log->format, log->format.len - CHECKSUM_BYTES - 1, 1) ==
-           1;
-}
-
 static void renew_checksum(const struct log_reader *log, struct buf *event)
 {
     const size_t len = event->len - CHECKSUM_BYTES;
