@@ -9,6 +9,7 @@
 #include "agents/database/mysql/commands/handshake.h"
 #include "agents/database/mysql/commands/preview.h"
 #include "agents/database/mysql/commands/variable.h"
+#include "agents/database/mysql/report/inspect.h"
 #include "agents/database/mysql/server/accepted.h"
 #include "agents/database/mysql/server/account.h"
 #include "agents/database/mysql/server/login.h"
@@ -440,6 +441,16 @@ static void report_refusal(const char *why)
     buf_free(&text);
 }
 
+/* The test login does not run init_connect if an earlier value has made it exempt. */
+static void report_init_connect(struct mysql_conn *conn)
+{
+    struct buf why = {0};
+
+    mysql_inspect_init_connect(conn, &why);
+    config_task_report("client", buf_text(&why));
+    buf_free(&why);
+}
+
 /* If TLS fails, the agent connects without it. A standby does not. */
 static bool has_fallen_back(struct mysql_conn *conn)
 {
@@ -483,7 +494,7 @@ static void try_tables(const struct mysql_session *session,
     }
 }
 
-/* The replication account has no privilege that would exempt it from a new init_connect or a limit. */
+/* The replication account has no privilege that would exempt it from a limit. */
 static void log_in(void *context, const char *const *words)
 {
     const struct database *database =
@@ -499,7 +510,7 @@ static void log_in(void *context, const char *const *words)
                         mysql_conn_is_mariadb(conn) ? "tx" : "transaction");
 
     if (answers) {
-        config_task_report("client", "");
+        report_init_connect(((struct mysql_session *)context)->conn);
         config_task_report("write", mysql_conn_number(conn, "refuses") == 1
                                         ? "its transactions are read-only"
                                         : "");

@@ -132,7 +132,7 @@ static bool check_expiry(const struct check *check)
  * not show an error in it. PREPARE checks the text without running it, but
  * takes only a single statement.
  */
-static bool check_init_connect(const struct check *check)
+static bool try_init_statement(struct mysql_conn *conn, struct buf *why)
 {
     enum {
         SCHEMA = 1049,
@@ -142,7 +142,6 @@ static bool check_init_connect(const struct check *check)
         VARIABLE = 1193,
         COLLATION = 1273
     };
-    struct mysql_conn *conn = check->conn;
     unsigned error;
 
     if (mysql_conn_count(conn,
@@ -158,11 +157,53 @@ static bool check_init_connect(const struct check *check)
     if (error == SYNTAX || error == MYSQL_NO_TABLE || error == SCHEMA ||
         error == COLUMN || error == CHARACTER_SET || error == VARIABLE ||
         error == COLLATION)
-        inspection_fail(check->inspection, check->row,
-                        "init_connect fails with error %u, so only "
-                        "administrators can log in",
-                        error);
+        buf_printf(why,
+                   "init_connect fails with error %u, so only "
+                   "administrators can log in",
+                   error);
     return mysql_conn_exec(conn, "SET SESSION sql_mode=0");
+}
+
+/* PREPARE does not look for a procedure. Only a plain name is judged, and none beside packages, which have their own. */
+static bool find_init_procedure(struct mysql_conn *conn, struct buf *why)
+{
+    char name[130], next = ';';
+
+    if (!mysql_conn_exec(
+            conn, "SELECT LOWER(REPLACE(@@init_connect, '`', '')) AS text"))
+        return false;
+    if (sscanf(mysql_conn_text(conn, "text"),
+               " call%*[ \t\n]%129[a-z0-9_$.] %c", name, &next) < 1 ||
+        strchr("(;", next) == NULL)
+        return true;
+    if (mysql_conn_count(conn,
+                         "SELECT COUNT(*)=0 FROM information_schema.routines "
+                         "WHERE routine_type='PACKAGE' OR "
+                         "%s IN (LOWER(routine_name), "
+                         "LOWER(CONCAT(routine_schema, '.', routine_name)))",
+                         mysql_conn_quote(conn, name)) == 1)
+        buf_printf(why,
+                   "only administrators can log in, because init_connect "
+                   "calls the missing procedure %s",
+                   name);
+    return mysql_conn_errno(conn) == 0;
+}
+
+bool mysql_inspect_init_connect(struct mysql_conn *conn, struct buf *why)
+{
+    return try_init_statement(conn, why) &&
+           (why->len > 0 || find_init_procedure(conn, why));
+}
+
+static bool check_init_connect(const struct check *check)
+{
+    struct buf why = {0};
+    const bool known = mysql_inspect_init_connect(check->conn, &why);
+
+    if (why.len > 0)
+        inspection_fail(check->inspection, check->row, "%s", buf_text(&why));
+    buf_free(&why);
+    return known;
 }
 
 static bool check_clients(const struct check *check)
