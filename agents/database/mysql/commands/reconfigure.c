@@ -446,7 +446,9 @@ static void report_init_connect(struct mysql_conn *conn)
 {
     struct buf why = {0};
 
-    mysql_inspect_init_connect(conn, &why);
+    if (!mysql_inspect_init_connect(conn, &why) && why.len == 0)
+        buf_printf(&why, "init_connect cannot be checked: %s",
+                   mysql_conn_error(conn));
     config_task_report("client", buf_text(&why));
     buf_free(&why);
 }

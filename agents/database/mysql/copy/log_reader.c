@@ -300,6 +300,7 @@ static bool is_in_word(unsigned char each)
     return each < 128 && (isalnum(each) || each == '_');
 }
 
+/* The format ends with the kind of the checksums (1), and room for one. */
 static bool has_checksums(const struct log_reader *log)
 {
     return number_at(&log->format, log->format.len - CHECKSUM_BYTES - 1, 1) ==
@@ -361,7 +362,6 @@ static bool has_rows(unsigned type)
            type == 39 || (type >= 166 && type <= 171);
 }
 
-/* The format ends with the kind of the checksums (1), and room for one. */
 static void renew_checksum(const struct log_reader *log, struct buf *event)
 {
     const size_t len = event->len - CHECKSUM_BYTES;

@@ -176,12 +176,13 @@ static bool find_init_procedure(struct mysql_conn *conn, struct buf *why)
                " call%*[ \t\n]%129[a-z0-9_$.] %c", name, &next) < 1 ||
         strchr("(;", next) == NULL)
         return true;
-    if (mysql_conn_count(conn,
-                         "SELECT COUNT(*)=0 FROM information_schema.routines "
-                         "WHERE routine_type='PACKAGE' OR "
-                         "%s IN (LOWER(routine_name), "
-                         "LOWER(CONCAT(routine_schema, '.', routine_name)))",
-                         mysql_conn_quote(conn, name)) == 1)
+    if (mysql_conn_count(
+            conn,
+            "SELECT COUNT(*)=0 FROM information_schema.routines "
+            "WHERE routine_type='PACKAGE' OR "
+            "routine_type='PROCEDURE' AND %s IN (LOWER(routine_name), "
+            "LOWER(CONCAT(routine_schema, '.', routine_name)))",
+            mysql_conn_quote(conn, name)) == 1)
         buf_printf(why,
                    "only administrators can log in, because init_connect "
                    "calls the missing procedure %s",
