@@ -1,5 +1,4 @@
 """Runs jobs beside each other, as far as their shares allow, and reports each case when it has ended."""
-import contextlib
 import os
 import re
 import signal
@@ -147,9 +146,11 @@ def run(jobs: list[Job], logs: Path, report: Report, ended: Callable[[Job], None
                 running.remove(each)
                 ended(each.job)
     finally:
-        # timeout passes the signal on, and each test takes its servers or its lab down.
+        # timeout passes the signal on, and each test takes its servers or its lab down. A second signal must not end the
+        # wait for that, since the caller then kills what is left. timeout bounds the wait.
+        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP) if running else ():
+            signal.signal(number, signal.SIG_IGN)
         for each in running:
             each.child.send_signal(signal.SIGTERM)
         for each in running:
-            with contextlib.suppress(KeyboardInterrupt):
-                each.child.wait()
+            each.child.wait()
