@@ -56,6 +56,7 @@ driver_sources += \
 	agents/database/mysql/replication/tail.c agents/database/mysql/replication/tail.h \
 	agents/database/mysql/report/compare.c agents/database/mysql/report/compare.h \
 	agents/database/mysql/report/describe.c agents/database/mysql/report/describe.h \
+	agents/database/mysql/server/init_connect.c agents/database/mysql/server/init_connect.h \
 	agents/database/mysql/report/inspect.c agents/database/mysql/report/inspect.h \
 	agents/database/mysql/report/inventory.c agents/database/mysql/report/inventory.h \
 	agents/database/mysql/report/site_lag.c agents/database/mysql/report/site_lag.h \

@@ -9,9 +9,9 @@
 #include "agents/database/mysql/commands/handshake.h"
 #include "agents/database/mysql/commands/preview.h"
 #include "agents/database/mysql/commands/variable.h"
-#include "agents/database/mysql/report/inspect.h"
 #include "agents/database/mysql/server/accepted.h"
 #include "agents/database/mysql/server/account.h"
+#include "agents/database/mysql/server/init_connect.h"
 #include "agents/database/mysql/server/login.h"
 #include "agents/database/mysql/server/option_files.h"
 #include "agents/database/mysql/server/overrides.h"
@@ -446,7 +446,7 @@ static void report_init_connect(struct mysql_conn *conn)
 {
     struct buf why = {0};
 
-    if (!mysql_inspect_init_connect(conn, &why) && why.len == 0)
+    if (!mysql_init_connect_check(conn, &why) && why.len == 0)
         buf_printf(&why, "init_connect cannot be checked: %s",
                    mysql_conn_error(conn));
     config_task_report("client", buf_text(&why));

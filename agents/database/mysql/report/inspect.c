@@ -18,6 +18,7 @@
 #include "agents/database/mysql/server/account.h"
 #include "agents/database/mysql/server/group.h"
 #include "agents/database/mysql/server/hosts.h"
+#include "agents/database/mysql/server/init_connect.h"
 #include "agents/database/mysql/server/position.h"
 #include "agents/database/mysql/server/site.h"
 #include "agents/database/mysql/server/user.h"
@@ -127,79 +128,10 @@ static bool check_expiry(const struct check *check)
 
 /* --- clients --- */
 
-/*
- * Administrators are exempt from init_connect, so the agent's own login does
- * not show an error in it. PREPARE checks the text without running it, but
- * takes only a single statement.
- */
-static bool try_init_statement(struct mysql_conn *conn, struct buf *why)
-{
-    enum {
-        SCHEMA = 1049,
-        COLUMN = 1054,
-        SYNTAX = 1064,
-        CHARACTER_SET = 1115,
-        VARIABLE = 1193,
-        COLLATION = 1273
-    };
-    unsigned error;
-
-    if (mysql_conn_count(conn,
-                         "SELECT @@init_connect<>'' AND TRIM(TRAILING "
-                         "';' FROM @@init_connect) NOT LIKE '%%;%%'") == 0)
-        return mysql_conn_errno(conn) == 0;
-    if (!mysql_conn_exec(
-            conn,
-            "SET @text=@@init_connect, SESSION sql_mode=@@GLOBAL.sql_mode"))
-        return false;
-    mysql_conn_exec(conn, "PREPARE trial FROM @text");
-    error = mysql_conn_errno(conn);
-    if (error == SYNTAX || error == MYSQL_NO_TABLE || error == SCHEMA ||
-        error == COLUMN || error == CHARACTER_SET || error == VARIABLE ||
-        error == COLLATION)
-        buf_printf(why,
-                   "init_connect fails with error %u, so only "
-                   "administrators can log in",
-                   error);
-    return mysql_conn_exec(conn, "SET SESSION sql_mode=0");
-}
-
-/* PREPARE does not look for a procedure. Only a plain name is judged, and none beside packages, which have their own. */
-static bool find_init_procedure(struct mysql_conn *conn, struct buf *why)
-{
-    char name[130], next = ';';
-
-    if (!mysql_conn_exec(
-            conn, "SELECT LOWER(REPLACE(@@init_connect, '`', '')) AS text"))
-        return false;
-    if (sscanf(mysql_conn_text(conn, "text"),
-               " call%*[ \t\n]%129[a-z0-9_$.] %c", name, &next) < 1 ||
-        strchr("(;", next) == NULL)
-        return true;
-    if (mysql_conn_count(
-            conn,
-            "SELECT COUNT(*)=0 FROM information_schema.routines "
-            "WHERE routine_type='PACKAGE' OR "
-            "routine_type='PROCEDURE' AND %s IN (LOWER(routine_name), "
-            "LOWER(CONCAT(routine_schema, '.', routine_name)))",
-            mysql_conn_quote(conn, name)) == 1)
-        buf_printf(why,
-                   "only administrators can log in, because init_connect "
-                   "calls the missing procedure %s",
-                   name);
-    return mysql_conn_errno(conn) == 0;
-}
-
-bool mysql_inspect_init_connect(struct mysql_conn *conn, struct buf *why)
-{
-    return try_init_statement(conn, why) &&
-           (why->len > 0 || find_init_procedure(conn, why));
-}
-
 static bool check_init_connect(const struct check *check)
 {
     struct buf why = {0};
-    const bool known = mysql_inspect_init_connect(check->conn, &why);
+    const bool known = mysql_init_connect_check(check->conn, &why);
 
     if (why.len > 0)
         inspection_fail(check->inspection, check->row, "%s", buf_text(&why));

@@ -7,18 +7,12 @@
 #define HOTWARM_AGENTS_DATABASE_MYSQL_REPORT_INSPECT_H
 
 #include "agents/database/driver.h"
-#include "agents/database/mysql/server/conn.h"
-#include "lib/buf.h"
 
 /* Follows SELECT: the columns whose history binlog_row_image=NOBLOB keeps from the standbys. */
 #define MYSQL_INSPECT_VERSIONED_BLOBS                                          \
     "FROM information_schema.tables JOIN information_schema.columns USING "    \
     "(table_schema, table_name) WHERE table_type='SYSTEM VERSIONED' AND "      \
     "data_type REGEXP 'text|blob|geo|point|line|polygon'"
-
-/* Sets `why`, which is empty, if the server's init_connect fails for any client that runs it. Does not run it.
- * False: there is no result. */
-bool mysql_inspect_init_connect(struct mysql_conn *conn, struct buf *why);
 
 /* For struct driver. */
 bool mysql_inspect(void *context, struct inspection *inspection);
