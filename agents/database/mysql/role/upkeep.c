@@ -219,12 +219,31 @@ static int tend_standby(struct mysql_session *session,
     return status->refused ? mysql_backup_note_refusal(ocf) : 0;
 }
 
+/*
+ * MariaDB can crash if it lists its processes just when an event ends. Events
+ * begin at whole seconds, and frequent ones are short. So a primary's monitor
+ * waits out the time from 150 ms before a second to 200 ms after it. The server
+ * does the waiting, so that its end is noticed at once.
+ */
+static void avoid_events(const struct mysql_session *session)
+{
+    if (mysql_conn_is_mariadb(session->conn) &&
+        strcmp(ocf_action_name(session->ocf), "monitor") == 0 &&
+        ocf_now_ms() + 1000 < session->database->deadline_ms)
+        mysql_conn_exec(
+            session->conn,
+            "DO IF(@@event_scheduler='ON' AND "
+            "CONCAT(@@read_only) IN ('0', 'OFF'), SLEEP(GREATEST(0, "
+            "0.35 - (MICROSECOND(NOW(6)) / 1e6 + 0.15) MOD 1)), 0)");
+}
+
 int mysql_upkeep(struct mysql_session *session, struct driver_status *status)
 {
     struct mysql_conn *conn = session->conn;
     int rc;
 
     assert(conn != NULL);
+    avoid_events(session);
     mysql_overrides_restore(session->database, conn);
     mysql_account_refresh(session->database, conn);
     if (!read_state(conn))
