@@ -105,10 +105,11 @@ def workplace():
         try:
             yield Path(public)
         finally:
-            # An interrupted script may have left a daemon that works in this directory.
+            # An interrupted script may have left a daemon that works in this directory, or a lab's nodes.
             for pid in filter(str.isdigit, os.listdir("/proc")):
                 with contextlib.suppress(OSError):
-                    if f"{public}/".encode() in Path(f"/proc/{pid}/cmdline").read_bytes():
+                    if (f"{public}/".encode() in Path(f"/proc/{pid}/cmdline").read_bytes() or
+                            f"HOTWARM_PUBLIC={public}".encode() in Path(f"/proc/{pid}/environ").read_bytes().split(b"\0")):
                         os.kill(int(pid), signal.SIGKILL)
             if os.path.ismount(f"{public}/m"):
                 subprocess.run(["umount", "--lazy", f"{public}/m"], check=True)
