@@ -4,6 +4,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <ftw.h>
 #include <poll.h>
 #include <stdio.h>
@@ -135,10 +136,34 @@ int redis_old_data_link(const struct redis_config *config, bool aof,
     return rc;
 }
 
+/* Servers with the same `dir` share the directory, and one's name may begin with the other's. */
+static bool is_part_of(const char *file, const char *name)
+{
+    const size_t len = strlen(name);
+    const char *stem = file + (strncmp(file, "temp-", 5) == 0 ? 5 : 0);
+
+    return strncmp(stem, name, len) == 0 &&
+           fnmatch("?(.manifest|.incr|.+([0-9]).@(base|incr).@(aof|rdb))",
+                   stem + len, FNM_EXTMATCH) == 0;
+}
+
+static bool has_other_aof(const char *path, const char *name)
+{
+    const struct dirent *entry;
+    DIR *dir = opendir(path);
+    bool found = false;
+
+    while (dir != NULL && !found && (entry = readdir(dir)) != NULL)
+        found = fnmatch("*.manifest", entry->d_name, 0) == 0 &&
+                !is_part_of(entry->d_name, name);
+    if (dir != NULL)
+        closedir(dir);
+    return found;
+}
+
 /* Removes the files of the AOF `name`. The manifest is the last, because a start without it would append to the others. */
 static int remove_aof(const char *path, const char *name)
 {
-    const size_t len = strlen(name);
     char manifest[REDIS_PATH_BYTES];
     const struct dirent *entry;
     DIR *dir = opendir(path);
@@ -148,26 +173,26 @@ static int remove_aof(const char *path, const char *name)
         return errno;
     snprintf(manifest, sizeof manifest, "%s.manifest", name);
     while (rc == 0 && (entry = readdir(dir)) != NULL) {
-        const char *file = entry->d_name,
-                   *stem = file + (strncmp(file, "temp-", 5) == 0 ? 5 : 0);
+        const char *file = entry->d_name;
 
-        if (strncmp(stem, name, len) == 0 &&
-            (stem[len] == '.' || stem[len] == '\0') &&
-            strcmp(file, manifest) != 0 && unlinkat(dirfd(dir), file, 0) != 0)
+        if (is_part_of(file, name) && strcmp(file, manifest) != 0 &&
+            unlinkat(dirfd(dir), file, 0) != 0)
             rc = errno;
     }
     closedir(dir);
     return rc == 0 ? durable_remove(path, manifest) : rc;
 }
 
-/* A link to the AOF's directory stays, because others may read the files at its target. */
+/* A link to the AOF's directory stays, because others may read the files at its target. So does a shared directory. */
 static int move_entry(const struct redis_config *config, const char *from,
                       const char *to)
 {
+    const char *name = config->values[REDIS_SET_APPENDFILENAME];
     struct stat st;
 
-    if (lstat(from, &st) != 0 || !S_ISLNK(st.st_mode) || stat(from, &st) != 0 ||
-        !S_ISDIR(st.st_mode))
+    if (lstat(from, &st) != 0 ||
+        !(S_ISLNK(st.st_mode) || has_other_aof(from, name)) ||
+        stat(from, &st) != 0 || !S_ISDIR(st.st_mode))
         return rename(from, to) == 0 || errno == ENOENT ? 0 : errno;
     int rc = link_into(from, to, NULL);
 
@@ -176,8 +201,7 @@ static int move_entry(const struct redis_config *config, const char *from,
         return rmdir(to) == 0 && rename(from, to) == 0 ? 0 : errno;
     if (rc == 0)
         rc = durable_flush(to);
-    return rc == 0 ? remove_aof(from, config->values[REDIS_SET_APPENDFILENAME])
-                   : rc;
+    return rc == 0 ? remove_aof(from, name) : rc;
 }
 
 /*
