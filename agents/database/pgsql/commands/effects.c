@@ -86,6 +86,11 @@ static const struct effect {
      "pg_is_in_recovery() AND v::int >= 0 THEN pg_current_wal_lsn() - "
      "restart_lsn > v::numeric * 1048576 END",
      "can invalidate these slots at the next checkpoint", false},
+    {"track_commit_timestamp",
+     "SELECT 'pg_xact_commit_timestamp()' WHERE NOT v::bool AND "
+     "current_setting('track_commit_timestamp')::bool",
+     "= off deletes the times of all past commits, which this function returns",
+     false},
     {"max_connections",
      "SELECT count(*) || ' are connected' FROM pg_stat_activity WHERE "
      "backend_type = 'client backend' HAVING count(*) + current_setting("
