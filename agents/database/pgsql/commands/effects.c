@@ -38,6 +38,13 @@
 #define TABLESPACE "pg_tablespace WHERE lower(spcname) = lower(n)"
 #define IGNORED "names a tablespace that is ignored until it exists"
 #define NOT_HERE "makes statements fail in each database that lacks"
+/* Each row is an array of a map, a system user and a role. A server starts without that file. */
+#define MAPPINGS(file)                                                         \
+    "SELECT regexp_matches(translate(encode(pg_read_binary_file(" file ", 0, " \
+    "1 << 24, true), 'escape'), '\"', ''), '^[ \\t]*([^\\s#]+)[ \\t]+"         \
+    "([^\\s#]+)[ \\t]+([^\\s#]+)', 'gn')"
+#define PRESENT_MAPPINGS MAPPINGS("current_setting('ident_file')")
+#define NEW_MAPPINGS MAPPINGS("v")
 
 /* Each query gets the new value as `v`, and lists what that would harm. */
 static const struct effect {
@@ -115,6 +122,13 @@ static const struct effect {
      "is needed by the rules of pg_hba.conf that demand a certificate of these "
      "users",
      true},
+    {"ident_file",
+     "SELECT array_to_string(m, ' ') FROM (" PRESENT_MAPPINGS
+     " EXCEPT " NEW_MAPPINGS ") lost (m) WHERE 'map=' || m[1] IN (SELECT "
+                             "unnest(options) FROM pg_hba_file_rules)",
+     "names a file that is missing on a node, or lacks these lines, which "
+     "pg_hba.conf uses",
+     false},
     {"ssl_min_protocol_version",
      "SELECT DISTINCT format('%s from %s', usename, host(client_addr)) FROM "
      "pg_stat_activity JOIN pg_stat_ssl USING (pid) WHERE version < v COLLATE "
