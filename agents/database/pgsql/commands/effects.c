@@ -125,7 +125,7 @@ static const struct effect {
     {"ident_file",
      "SELECT array_to_string(m, ' ') FROM (" PRESENT_MAPPINGS
      " EXCEPT " NEW_MAPPINGS ") lost (m) WHERE 'map=' || m[1] IN (SELECT "
-                             "unnest(options) FROM pg_hba_file_rules)",
+     "unnest(options) FROM pg_hba_file_rules)",
      "names a file that is missing on a node, or lacks these lines, which "
      "pg_hba.conf uses",
      false},
@@ -403,21 +403,38 @@ int pgsql_effects_check_settings(struct pgsql_session *session,
     "method IN ('scram-sha-256', 'md5', 'password') AND c.passwordless), "     \
     "false)"
 
-/* Of the first rule that may admit the client `c`, as it is connected now, or certainly refuses it. With an
+/* Whether this rule matches the client `c`, as it is connected now. MAY_MATCH also holds for what only the
+ * server can tell: host names, samenet, lists in files, patterns, and vague lines. */
+#define FITS_TYPE                                                              \
+    "type !~ CASE WHEN c.address IS NULL THEN '^host' WHEN c.ssl THEN "        \
+    "'^(local|hostnossl)' ELSE '^(local|hostssl)' END"
+#define MATCHES                                                                \
+    "(" FITS_TYPE " AND NOT vague AND type !~ 'gssenc' AND dbs && c.dbs AND "  \
+    "users && c.names AND (type = 'local' OR address = 'all' OR c.address "    \
+    "<<= net))"
+#define MAY_MATCH                                                              \
+    "(" FITS_TYPE " AND (vague OR (dbs && c.dbs OR dbs::text ~ '[@/]') AND "   \
+    "(users && c.names OR users::text ~ '[@/]') AND coalesce(c.address <<= "   \
+    "net, true)))"
+
+/* Of the first rule that may admit the client `c`, or certainly refuses it. With an
  * `external` method, something other than the server decides. */
 #define VERDICT                                                                \
     "(SELECT NOT " FAILS " AS admitted, CASE WHEN NOT vague AND method ~ "     \
     "'^(ident|peer|ldap|pam|gss|radius|oauth)$' THEN method END AS external, " \
     "encode(sha256(textsend(f[array_position(f, method):]::text)), 'hex') AS " \
-    "options "                                                                 \
-    "FROM rule WHERE type !~ CASE WHEN "                                       \
-    "c.address IS NULL THEN '^host' WHEN c.ssl THEN '^(local|hostnossl)' "     \
-    "ELSE '^(local|hostssl)' END AND (vague OR CASE WHEN " FAILS " THEN "      \
-    "type !~ 'gssenc' AND dbs && c.dbs AND users && c.names AND "              \
-    "(type = 'local' OR address = 'all' OR c.address <<= net) "                \
-    "ELSE (dbs && c.dbs OR dbs::text ~ '[@/]') AND "                           \
-    "(users && c.names OR users::text ~ '[@/]') AND "                          \
-    "coalesce(c.address <<= net, true) END) ORDER BY n LIMIT 1) verdict"
+    "options FROM rule WHERE CASE WHEN " FAILS " THEN " MATCHES                \
+    " ELSE " MAY_MATCH " END ORDER BY n LIMIT 1) verdict"
+
+/* The client `c`, and after a tab a word for each rule that may be the one that admits it: a hash, or "sure"
+ * for the rule that certainly matches. NULL if there is none. */
+#define ENTRANCES                                                              \
+    "(SELECT client || E'\\t' || string_agg(CASE WHEN " MATCHES                \
+    " THEN 'sure' ELSE "                                                       \
+    "left(encode(sha256(textsend(CASE WHEN vague THEN f ELSE f[:4] "           \
+    "END::text)), 'hex'), 12) END, ' ') FROM rule WHERE " MAY_MATCH            \
+    " AND NOT " FAILS                                                          \
+    " AND n <= coalesce((SELECT min(n) FROM rule WHERE " MATCHES "), n))"
 
 /* The role `r` and its groups, as a rule names them. pg_has_role() would count a superuser into each. */
 #define GROUPS                                                                 \
@@ -435,7 +452,8 @@ static bool ask(const struct pgsql_session *session, const char *path)
         session->conn,
         RULES
         "SELECT string_agg(DISTINCT client || ' (' || external || E')\\t' || "
-        "options, E'\\n') AS external, string_agg(DISTINCT concat(client, "
+        "options, E'\\n') AS external, string_agg(DISTINCT " ENTRANCES
+        ", E'\\n') AS entrances, string_agg(DISTINCT concat(client, "
         "' (without ' || "
         "nullif(concat_ws(' or ', CASE WHEN NOT ssl AND address IS NOT NULL "
         "THEN 'TLS' END, CASE WHEN passwordless THEN 'a valid password' END), "
@@ -465,6 +483,17 @@ static bool ask(const struct pgsql_session *session, const char *path)
         pgsql_conn_quote(path, quoted), ocf_text(session->ocf, PGSQL_REPUSER));
 }
 
+/* Returns the rest of the first line that begins with `len` bytes of `start`, or NULL. They may include the NUL. */
+static const char *find_line(const struct argv *lines, const char *start,
+                             size_t len)
+{
+    for (size_t i = 0; i < lines->count; i++) {
+        if (strncmp(lines->words[i], start, len) == 0)
+            return lines->words[i] + len;
+    }
+    return NULL;
+}
+
 /* Each list has a line for each client that an external method judges, with a hash of the method's options
  * after a tab. The agent cannot try their logins. */
 static void name_new_methods(const struct argv *present, const char *wanted)
@@ -474,12 +503,8 @@ static void name_new_methods(const struct argv *present, const char *wanted)
 
     config_file_split(wanted, &clients);
     for (size_t i = 0; i < clients.count; i++) {
-        size_t at = 0;
-
-        while (at < present->count &&
-               strcmp(present->words[at], clients.words[i]) != 0)
-            at++;
-        if (at == present->count)
+        if (find_line(present, clients.words[i],
+                      strlen(clients.words[i]) + 1) == NULL)
             buf_printf(&list, "%s%.*s", list.len > 0 ? ", " : "",
                        (int)strcspn(clients.words[i], "\t"), clients.words[i]);
     }
@@ -489,6 +514,44 @@ static void name_new_methods(const struct argv *present, const char *wanted)
                "cannot try: %s.\n",
                buf_text(&list));
     argv_free(&clients);
+    buf_free(&list);
+}
+
+static bool has_all_words(const char *text, const char *words)
+{
+    char word[16];
+
+    for (int len; sscanf(words, "%15s%n", word, &len) == 1; words += len) {
+        if (strstr(text, word) == NULL)
+            return false;
+    }
+    return true;
+}
+
+/* Takes the lines of ENTRANCES. A client without a new line is refused, or has gone. */
+static void name_doubtful(const struct argv *present, const char *wanted)
+{
+    struct argv entrances = {0};
+    struct buf list = {0};
+
+    config_file_split(wanted, &entrances);
+    for (size_t i = 0; i < present->count; i++) {
+        const char *line = present->words[i];
+        const size_t len = strcspn(line, "\t");
+        const char *rules =
+            line[len] != '\0' ? find_line(&entrances, line, len + 1) : NULL;
+
+        if (rules != NULL && strstr(rules, "sure") == NULL &&
+            !has_all_words(rules, line + len))
+            buf_printf(&list, "%s%.*s", list.len > 0 ? ", " : "", (int)len,
+                       line);
+    }
+    if (list.len > 0)
+        printf("warning\tThese connected clients lose a rule that may have "
+               "admitted them, and this command cannot tell whether another "
+               "one does: %s.\n",
+               buf_text(&list));
+    argv_free(&entrances);
     buf_free(&list);
 }
 
@@ -561,10 +624,11 @@ static int check_clients(const struct pgsql_session *session, const char *path,
     struct pgsql_conn *conn = session->conn;
     const bool admitted =
         ask(session, present) && pgsql_conn_number(conn, "admits") == 1;
-    struct argv external = {0};
+    struct argv external = {0}, entrances = {0};
     int rc = 0;
 
     config_file_split(pgsql_conn_text(conn, "external"), &external);
+    config_file_split(pgsql_conn_text(conn, "entrances"), &entrances);
     if (!ask(session, path))
         rc = ORDER_TASK_FAIL("cannot compare the rules with the clients: %s",
                              pgsql_conn_error(conn));
@@ -574,9 +638,12 @@ static int check_clients(const struct pgsql_session *session, const char *path,
     else if (*pgsql_conn_text(conn, "refused") != '\0')
         printf("warning\tThese connected clients could not log in again: %s.\n",
                pgsql_conn_text(conn, "refused"));
-    if (rc == 0)
+    if (rc == 0) {
         name_new_methods(&external, pgsql_conn_text(conn, "external"));
+        name_doubtful(&entrances, pgsql_conn_text(conn, "entrances"));
+    }
     argv_free(&external);
+    argv_free(&entrances);
     return rc;
 }
 
