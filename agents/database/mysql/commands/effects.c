@@ -11,6 +11,7 @@
 #include "agents/database/mysql/commands/variable.h"
 #include "agents/database/mysql/report/inspect.h"
 #include "agents/database/mysql/server/account.h"
+#include "agents/database/mysql/server/init_connect.h"
 #include "agents/database/mysql/server/login.h"
 #include "agents/database/mysql/server/overrides.h"
 #include "agents/database/mysql/server/param.h"
@@ -407,6 +408,21 @@ static void judge_replay(struct config_setting *setting)
     }
 }
 
+/* It runs whenever a standby begins to apply writes. The restart of the first standby finds the other faults. */
+static void judge_init(struct mysql_conn *conn, struct config_setting *setting)
+{
+    unsigned fault;
+
+    if (config_task_matches("init_@(slave|replica)", setting->name) &&
+        mysql_init_connect_prepare(conn, mysql_conn_quote(conn, setting->value),
+                                   &fault) &&
+        fault != 0)
+        buf_printf(&setting->refusal,
+                   "fails with error %u, so no standby could replicate: first "
+                   "try the statement in a client",
+                   fault);
+}
+
 /* A standby writes a row's history itself, from the columns that it gets. */
 static void judge_row_image(struct mysql_conn *conn,
                             struct config_setting *setting)
@@ -475,6 +491,7 @@ static void judge_value(const struct mysql_session *session,
     judge_undo(session->conn, setting);
     judge_algorithm(session, setting);
     judge_replay(setting);
+    judge_init(session->conn, setting);
     judge_row_image(session->conn, setting);
     judge_heap(session->conn, setting);
     judge_time_limit(setting);

@@ -8,7 +8,8 @@
  * not show an error in it. PREPARE checks the text without running it, but
  * takes only a single statement.
  */
-static bool prepare_statement(struct mysql_conn *conn, struct buf *why)
+bool mysql_init_connect_prepare(struct mysql_conn *conn, const char *text,
+                                unsigned *fault)
 {
     enum {
         SCHEMA = 1049,
@@ -20,23 +21,20 @@ static bool prepare_statement(struct mysql_conn *conn, struct buf *why)
     };
     unsigned error;
 
-    if (mysql_conn_count(conn,
-                         "SELECT @@init_connect<>'' AND TRIM(TRAILING "
-                         "';' FROM @@init_connect) NOT LIKE '%%;%%'") == 0)
+    *fault = 0;
+    if (!mysql_conn_exec(conn, "SET @text=%s", text))
+        return false;
+    if (mysql_conn_count(conn, "SELECT @text<>'' AND TRIM(TRAILING "
+                               "';' FROM @text) NOT LIKE '%%;%%'") == 0)
         return mysql_conn_errno(conn) == 0;
-    if (!mysql_conn_exec(
-            conn,
-            "SET @text=@@init_connect, SESSION sql_mode=@@GLOBAL.sql_mode"))
+    if (!mysql_conn_exec(conn, "SET SESSION sql_mode=@@GLOBAL.sql_mode"))
         return false;
     mysql_conn_exec(conn, "PREPARE trial FROM @text");
     error = mysql_conn_errno(conn);
     if (error == SYNTAX || error == MYSQL_NO_TABLE || error == SCHEMA ||
         error == COLUMN || error == CHARACTER_SET || error == VARIABLE ||
         error == COLLATION)
-        buf_printf(why,
-                   "init_connect fails with error %u, so only "
-                   "administrators can log in",
-                   error);
+        *fault = error;
     return mysql_conn_exec(conn, "SET SESSION sql_mode=0");
 }
 
@@ -69,6 +67,14 @@ static bool find_procedure(struct mysql_conn *conn, struct buf *why)
 
 bool mysql_init_connect_check(struct mysql_conn *conn, struct buf *why)
 {
-    return prepare_statement(conn, why) &&
-           (why->len > 0 || find_procedure(conn, why));
+    unsigned fault;
+    const bool asked =
+        mysql_init_connect_prepare(conn, "@@init_connect", &fault);
+
+    if (fault != 0)
+        buf_printf(why,
+                   "init_connect fails with error %u, so only "
+                   "administrators can log in",
+                   fault);
+    return asked && (fault != 0 || find_procedure(conn, why));
 }

@@ -18,4 +18,9 @@
 /* `why` must be empty, and gets the fault if there is one. False: a query has failed. */
 bool mysql_init_connect_check(struct mysql_conn *conn, struct buf *why);
 
+/* Only the check of a single statement, which also serves for init_slave. `text` is an SQL expression. `fault` gets
+ * the server's error, or 0. False: a query has failed. */
+bool mysql_init_connect_prepare(struct mysql_conn *conn, const char *text,
+                                unsigned *fault);
+
 #endif
