@@ -408,6 +408,19 @@ static void judge_replay(struct config_setting *setting)
     }
 }
 
+/* An event has a whole row, before and after an update. So max_allowed_packet does not limit its size. */
+static void judge_packet(struct config_setting *setting)
+{
+    if (config_task_matches("@(slave|replica)_max_allowed_packet",
+                            setting->name) &&
+        atof(setting->value) * (double)mysql_variable_unit_of(setting->value) <
+            1 << 30 &&
+        setting->refusal.len == 0)
+        buf_printf(&setting->refusal,
+                   "would make the standbys stop at a large row: leave it at "
+                   "1G, and limit the clients with max_allowed_packet");
+}
+
 /* It runs whenever a standby begins to apply writes. The restart of the first standby finds the other faults. */
 static void judge_init(struct mysql_conn *conn, struct config_setting *setting)
 {
@@ -491,6 +504,7 @@ static void judge_value(const struct mysql_session *session,
     judge_undo(session->conn, setting);
     judge_algorithm(session, setting);
     judge_replay(setting);
+    judge_packet(setting);
     judge_init(session->conn, setting);
     judge_row_image(session->conn, setting);
     judge_heap(session->conn, setting);
