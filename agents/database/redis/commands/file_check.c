@@ -8,6 +8,7 @@
 #include "agents/database/redis/commands/spelling.h"
 #include "agents/database/redis/report/accounts.h"
 #include "agents/database/redis/server/accepted.h"
+#include "agents/database/redis/server/clients.h"
 #include "agents/database/redis/server/paths.h"
 #include "agents/database/redis/session.h"
 
@@ -133,6 +134,20 @@ static int check_backlog_fits(const struct redis_session *redis,
         (uintmax_t)((needed + backlog + backlog / 8 - filled) >> 20) + 1);
 }
 
+/* A database without keys may be in use too, as for a queue. */
+static void warn_of_databases(const struct redis_session *redis,
+                              uint64_t databases)
+{
+    struct buf users = {0};
+
+    redis_clients_list_beyond(redis->conn, databases, &users);
+    if (users.len > 0)
+        printf("warning\tThese connected clients could not select their "
+               "database again: %s.\n",
+               buf_text(&users));
+    buf_free(&users);
+}
+
 /* After a reset, a default or an included line counts. A standby ignores maxmemory, so trying it there
  * shows nothing. `live`: the server may take the file without a restart. */
 static int check_data_fit(const struct redis_session *redis, const char *path,
@@ -155,6 +170,8 @@ static int check_data_fit(const struct redis_session *redis, const char *path,
                                "data use: set at least %ju",
                                (uintmax_t)databases,
                                (uintmax_t)redis->info.databases);
+    if (databases < strtoull(present.values[REDIS_SET_DATABASES], NULL, 10))
+        warn_of_databases(redis, databases);
     if (bytes == 0)
         return 0;
     if (bytes >= needed)

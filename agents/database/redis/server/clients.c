@@ -1,5 +1,6 @@
 #include "agents/database/redis/server/clients.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -75,4 +76,24 @@ bool redis_clients_list(void *context, struct sessions *sessions,
     }
     free(list);
     return true;
+}
+
+void redis_clients_list_beyond(struct redis_conn *conn, uint64_t databases,
+                               struct buf *found)
+{
+    char *list = redis_conn_query(
+             conn, REDIS_ARGV("CLIENT", "LIST", "TYPE", "normal")),
+         *rest = list;
+    char entry[320];
+
+    for (const char *line; (line = strsep(&rest, "\n")) != NULL;) {
+        const char *user = field(line, " user=");
+        const uintmax_t database = strtoull(field(line, " db="), NULL, 10);
+
+        snprintf(entry, sizeof entry, "%.*s (database %ju)",
+                 (int)strcspn(user, " "), user, database);
+        if (database >= databases && strstr(buf_text(found), entry) == NULL)
+            buf_printf(found, "%s%s", found->len > 0 ? ", " : "", entry);
+    }
+    free(list);
 }
