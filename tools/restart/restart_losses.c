@@ -115,14 +115,14 @@ static bool note_standbys_work(const struct group *group)
     return any;
 }
 
-static bool has_unsaved_account(const struct group *group)
+/* Whether a member's report of its settings has that text. */
+static bool any_reports(const struct group *group, const char *text)
 {
     TREE_EACH (member, group->tree, "members") {
         const json_t *reports =
             json_object_get(group->details, tree_get_text(member, "node"));
 
-        if (strstr(tree_get_text(reports, "settings"),
-                   "\n" SETTINGS_UNSAVED_ACCOUNT " ") != NULL)
+        if (strstr(tree_get_text(reports, "settings"), text) != NULL)
             return true;
     }
     return false;
@@ -139,7 +139,7 @@ void restart_losses_note_unsaved(const struct group *group, json_t *into)
             "A restart takes back what only the running servers have: %s. To "
             "keep a setting, first type: hotwarm config %s set NAME=VALUE",
             buf_text(&unsaved), group->name);
-    if (has_unsaved_account(group))
+    if (any_reports(group, "\n" SETTINGS_UNSAVED_ACCOUNT " "))
         cluster_note(into,
                      "To keep a user, first run ACL SAVE on each node; without "
                      "an aclfile, CONFIG REWRITE.");
@@ -169,11 +169,27 @@ static bool note_settings(const struct group *group)
     return loses;
 }
 
+/* Returns whether clients may depend on them. */
+static bool note_scripts(const struct group *group)
+{
+    const bool used = any_reports(group, "\n" SETTINGS_USES_SCRIPTS);
+
+    if (used)
+        cluster_note(
+            group->cluster,
+            "Clients use EVALSHA, and this restart empties the cache of "
+            "scripts. Unless the application sends them again after the "
+            "error NOSCRIPT, repeat its SCRIPT LOAD on each node that has "
+            "restarted.");
+    return used;
+}
+
 bool restart_losses_note(const struct group *group, const struct call *call)
 {
     const bool empties = note_emptied_tables(group);
+    const bool forgets = note_scripts(group);
     const bool ends_work =
         note_standbys_work(group) && restart_check_refuses_statements(call);
 
-    return note_settings(group) || ends_work || empties;
+    return note_settings(group) || ends_work || empties || forgets;
 }

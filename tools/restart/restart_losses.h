@@ -1,11 +1,11 @@
-/* restart_losses: the rows, statements and settings that a restart would lose. */
+/* restart_losses: the rows, scripts, statements and settings that a restart would lose. */
 #ifndef HOTWARM_RESTART_RESTART_LOSSES_H
 #define HOTWARM_RESTART_RESTART_LOSSES_H
 
 #include "tools/facts/group.h"
 
 /* Adds a note to the group's cluster for each loss. Returns whether the administrator should be asked:
- * rows or settings would be lost, or a standby's work would end without --long-statements=end. */
+ * rows, scripts or settings would be lost, or a standby's work would end without --long-statements=end. */
 bool restart_losses_note(const struct group *group, const struct call *call);
 
 /* Only the notes on settings and accounts that are in no file, added to `into`. */

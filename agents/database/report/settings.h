@@ -9,6 +9,7 @@
  *      pending max_connections                       a restart would change it
  *      unsaved maxmemory                             a restart would take it back
  *      unsaved user app                              the same for an account
+ *      uses_scripts                                  clients may depend on a cache that a restart empties
  *      invalid /etc/postgresql.conf line 7           a start would fail
  *
  *   A server that cannot tell what a restart would change has its files read instead. A
@@ -34,6 +35,7 @@
 
 #define SETTINGS_AS_PRIMARY "as_primary"
 #define SETTINGS_UNSAVED_ACCOUNT "unsaved user"
+#define SETTINGS_USES_SCRIPTS "uses_scripts"
 
 struct settings {
     struct setting *running, *configured; /* lists, in the order of addition */

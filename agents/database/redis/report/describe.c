@@ -8,6 +8,7 @@
 #include "agents/database/redis/copy/repository.h"
 #include "agents/database/redis/replication/resync.h"
 #include "agents/database/redis/report/accounts.h"
+#include "agents/database/redis/report/compare.h"
 #include "agents/database/redis/server/paths.h"
 #include "agents/database/redis/session.h"
 #include "agents/database/runtime/budget.h"
@@ -119,6 +120,15 @@ static const char *describe_backlog(const struct redis_session *redis,
     return "(derived)";
 }
 
+static void add_scripts(struct redis_conn *conn, struct settings *settings)
+{
+    const struct redisReply *info = REDIS_COMMAND(conn, "INFO", "all");
+
+    if (info != NULL && info->str != NULL &&
+        redis_compare_needs_scripts(info->str, 0))
+        buf_printf(&settings->remarks, SETTINGS_USES_SCRIPTS "\n");
+}
+
 static void add_settings(const struct redis_session *redis,
                          struct settings *settings)
 {
@@ -142,6 +152,7 @@ static void add_settings(const struct redis_session *redis,
                          settings_match(plain_settings, name));
     }
     redis_accounts_describe(redis, settings);
+    add_scripts(redis->conn, settings);
     buf_printf(&settings->exempt, PASSING);
     settings->families = families;
     settings->has_files =
