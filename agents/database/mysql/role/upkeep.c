@@ -130,6 +130,27 @@ static int tend_primary(struct mysql_session *session,
     return 0;
 }
 
+/*
+ * A receiver that an error has stopped is started again. It then runs until it
+ * meets the same event, which takes a while if that is large. So the error
+ * stands for the rest of the action, unless the standby gets further.
+ */
+static void keep_receiver_error(struct mysql_session *session,
+                                struct driver_status *status)
+{
+    const unsigned error =
+        (unsigned)mysql_conn_number(session->conn, "Last_IO_Errno");
+    const struct driver_status *failed = &session->failed;
+
+    if (mysql_source_is_stopped(session->conn, "IO") && error != 0 &&
+        !status->refused && !mysql_conn_is_denial(error))
+        session->failed = *status;
+    else if (status->trouble[0] == '\0' &&
+             strcmp(status->source, failed->source) == 0 &&
+             position_has(&failed->position, &status->position))
+        memcpy(status->trouble, failed->trouble, sizeof status->trouble);
+}
+
 static void tend_replication(struct mysql_session *session,
                              const char *sql_error,
                              struct driver_status *status)
@@ -148,6 +169,7 @@ static void tend_replication(struct mysql_session *session,
     snprintf(host, sizeof host, "%s", mysql_source_host(conn));
     retries = mysql_status_replication(database, conn, sql_error, status,
                                        &session->lags);
+    keep_receiver_error(session, status);
     if (turned_away || served)
         mysql_site_weigh_refusal(ocf, turned_away, status);
     if (status->refused && !mysql_paths_has(ocf, MYSQL_IN_RUN, MYSQL_REFUSAL)) {
