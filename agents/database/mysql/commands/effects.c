@@ -408,13 +408,17 @@ static void judge_replay(struct config_setting *setting)
     }
 }
 
+static double bytes_of(const char *value)
+{
+    return atof(value) * (double)mysql_variable_unit_of(value);
+}
+
 /* An event has a whole row, before and after an update. So max_allowed_packet does not limit its size. */
 static void judge_packet(struct config_setting *setting)
 {
     if (config_task_matches("@(slave|replica)_max_allowed_packet",
                             setting->name) &&
-        atof(setting->value) * (double)mysql_variable_unit_of(setting->value) <
-            1 << 30 &&
+        bytes_of(setting->value) < bytes_of(buf_text(&setting->running)) &&
         setting->refusal.len == 0)
         buf_printf(&setting->refusal,
                    "would make the standbys stop at a large row: leave it at "
@@ -424,16 +428,17 @@ static void judge_packet(struct config_setting *setting)
 /* It runs whenever a standby begins to apply writes. The restart of the first standby finds the other faults. */
 static void judge_init(struct mysql_conn *conn, struct config_setting *setting)
 {
-    unsigned fault;
+    struct buf fault = {0};
 
     if (config_task_matches("init_@(slave|replica)", setting->name) &&
-        mysql_init_connect_prepare(conn, mysql_conn_quote(conn, setting->value),
-                                   &fault) &&
-        fault != 0)
+        mysql_init_connect_find_fault(
+            conn, mysql_conn_quote(conn, setting->value), &fault) &&
+        fault.len > 0)
         buf_printf(&setting->refusal,
-                   "fails with error %u, so no standby could replicate: first "
-                   "try the statement in a client",
-                   fault);
+                   "%s, so no standby could replicate: first try the "
+                   "statement in a client",
+                   buf_text(&fault));
+    buf_free(&fault);
 }
 
 /* A standby writes a row's history itself, from the columns that it gets. */
@@ -490,8 +495,7 @@ static void judge_value(const struct mysql_session *session,
     char word[NAME_MAX + 1], file[NAME_MAX + 4];
 
     if (config_task_matches("@(*buffer*_size|query_cache_size)", name) &&
-        atof(value) * (double)mysql_variable_unit_of(value) >
-            (double)sysconf(_SC_PHYS_PAGES) * getpagesize())
+        bytes_of(value) > (double)sysconf(_SC_PHYS_PAGES) * getpagesize())
         buf_printf(&setting->refusal, "is more than the node's memory");
     /* It would read "many" as 0M. */
     if (mysql_variable_unit_of(buf_text(&setting->running)) == 1 &&

@@ -8,8 +8,7 @@
  * not show an error in it. PREPARE checks the text without running it, but
  * takes only a single statement.
  */
-bool mysql_init_connect_prepare(struct mysql_conn *conn, const char *text,
-                                unsigned *fault)
+static bool prepare_statement(struct mysql_conn *conn, struct buf *why)
 {
     enum {
         SCHEMA = 1049,
@@ -21,9 +20,6 @@ bool mysql_init_connect_prepare(struct mysql_conn *conn, const char *text,
     };
     unsigned error;
 
-    *fault = 0;
-    if (!mysql_conn_exec(conn, "SET @text=%s", text))
-        return false;
     if (mysql_conn_count(conn, "SELECT @text<>'' AND TRIM(TRAILING "
                                "';' FROM @text) NOT LIKE '%%;%%'") == 0)
         return mysql_conn_errno(conn) == 0;
@@ -34,7 +30,7 @@ bool mysql_init_connect_prepare(struct mysql_conn *conn, const char *text,
     if (error == SYNTAX || error == MYSQL_NO_TABLE || error == SCHEMA ||
         error == COLUMN || error == CHARACTER_SET || error == VARIABLE ||
         error == COLLATION)
-        *fault = error;
+        buf_printf(why, "fails with error %u", error);
     return mysql_conn_exec(conn, "SET SESSION sql_mode=0");
 }
 
@@ -44,8 +40,7 @@ static bool find_procedure(struct mysql_conn *conn, struct buf *why)
 {
     char name[130], next = ';';
 
-    if (!mysql_conn_exec(
-            conn, "SELECT LOWER(REPLACE(@@init_connect, '`', '')) AS text"))
+    if (!mysql_conn_exec(conn, "SELECT LOWER(REPLACE(@text, '`', '')) AS text"))
         return false;
     if (sscanf(mysql_conn_text(conn, "text"),
                " call%*[ \t\n]%129[a-z0-9_$.] %c", name, &next) < 1 ||
@@ -58,23 +53,29 @@ static bool find_procedure(struct mysql_conn *conn, struct buf *why)
             "routine_type='PROCEDURE' AND %s IN (LOWER(routine_name), "
             "LOWER(CONCAT(routine_schema, '.', routine_name)))",
             mysql_conn_quote(conn, name)) == 1)
-        buf_printf(why,
-                   "only administrators can log in, because init_connect "
-                   "calls the missing procedure %s",
-                   name);
+        buf_printf(why, "calls the missing procedure %s", name);
     return mysql_conn_errno(conn) == 0;
+}
+
+bool mysql_init_connect_find_fault(struct mysql_conn *conn, const char *text,
+                                   struct buf *fault)
+{
+    return mysql_conn_exec(conn, "SET @text=%s", text) &&
+           prepare_statement(conn, fault) &&
+           (fault->len > 0 || find_procedure(conn, fault));
 }
 
 bool mysql_init_connect_check(struct mysql_conn *conn, struct buf *why)
 {
-    unsigned fault;
+    struct buf fault = {0};
     const bool asked =
-        mysql_init_connect_prepare(conn, "@@init_connect", &fault);
+        mysql_init_connect_find_fault(conn, "@@init_connect", &fault);
 
-    if (fault != 0)
+    /* A long name of a procedure may be cut, so that comes last. */
+    if (fault.len > 0)
         buf_printf(why,
-                   "init_connect fails with error %u, so only "
-                   "administrators can log in",
-                   fault);
-    return asked && (fault != 0 || find_procedure(conn, why));
+                   "only administrators can log in, because init_connect %s",
+                   buf_text(&fault));
+    buf_free(&fault);
+    return asked;
 }

@@ -18,9 +18,8 @@
 /* `why` must be empty, and gets the fault if there is one. False: a query has failed. */
 bool mysql_init_connect_check(struct mysql_conn *conn, struct buf *why);
 
-/* Only the check of a single statement, which also serves for init_slave. `text` is an SQL expression. `fault` gets
- * the server's error, or 0. False: a query has failed. */
-bool mysql_init_connect_prepare(struct mysql_conn *conn, const char *text,
-                                unsigned *fault);
+/* The same for the SQL expression `text`, which also serves for init_slave. `fault` gets a phrase like "fails with error 1193". */
+bool mysql_init_connect_find_fault(struct mysql_conn *conn, const char *text,
+                                   struct buf *fault);
 
 #endif
