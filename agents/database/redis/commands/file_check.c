@@ -143,8 +143,11 @@ static void warn_of_databases(const struct redis_session *redis,
     redis_clients_list_beyond(redis->conn, databases, &users);
     if (users.len > 0)
         printf("warning\tThese connected clients could not select their "
-               "database again: %s.\n",
+               "database again:%s.\n",
                buf_text(&users));
+    if (strcasecmp(redis->config.values[REDIS_SET_APPENDONLY], "yes") == 0)
+        puts("note\tIf a dropped database was written since the last rewrite "
+             "of the append-only file, first run BGREWRITEAOF on each node.");
     buf_free(&users);
 }
 

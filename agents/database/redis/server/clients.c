@@ -90,10 +90,10 @@ void redis_clients_list_beyond(struct redis_conn *conn, uint64_t databases,
         const char *user = field(line, " user=");
         const uintmax_t database = strtoull(field(line, " db="), NULL, 10);
 
-        snprintf(entry, sizeof entry, "%.*s (database %ju)",
+        snprintf(entry, sizeof entry, " %.*s (database %ju)",
                  (int)strcspn(user, " "), user, database);
         if (database >= databases && strstr(buf_text(found), entry) == NULL)
-            buf_printf(found, "%s%s", found->len > 0 ? ", " : "", entry);
+            buf_printf(found, "%s%s", found->len > 0 ? "," : "", entry);
     }
     free(list);
 }

@@ -10,7 +10,8 @@
 bool redis_clients_list(void *context, struct sessions *sessions,
                         uint64_t until_ms);
 
-/* Appends the users who have selected a database that a server with only that many would lack; with commas. */
+/* Appends the users who have selected a database that a server with only that many would lack. Each
+ * follows a blank, and commas separate them. */
 void redis_clients_list_beyond(struct redis_conn *conn, uint64_t databases,
                                struct buf *found);
 
