@@ -14,8 +14,6 @@
 #include "agents/database/runtime/disk.h"
 #include "lib/mem.h"
 
-/* --- settings --- */
-
 #define ORIGINS                                                                \
     "SELECT external_id FROM pg_replication_origin_status WHERE v::int < "     \
     "(SELECT count(*) FROM pg_replication_origin_status)"
@@ -39,10 +37,13 @@
 #define IGNORED "names a tablespace that is ignored until it exists"
 #define NOT_HERE "makes statements fail in each database that lacks"
 /* Each row is an array of a map, a system user and a role. A server starts without that file. */
+#define MAPPING_FIELD "((?:\"[^\"\\n]*\"|[^\\s#\"])+)"
 #define MAPPINGS(file)                                                         \
-    "SELECT regexp_matches(translate(encode(pg_read_binary_file(" file ", 0, " \
-    "1 << 24, true), 'escape'), '\"', ''), '^[ \\t]*([^\\s#]+)[ \\t]+"         \
-    "([^\\s#]+)[ \\t]+([^\\s#]+)', 'gn')"
+    "SELECT ARRAY[translate(f[1], '\"', ''), translate(f[2], '\"', ''), "      \
+    "translate(f[3], '\"', '')] FROM "                                         \
+    "regexp_matches(encode(pg_read_binary_file(" file                          \
+    ", 0, 1 << 24, true), 'escape'), '^[ \\t]*" MAPPING_FIELD                  \
+    "[ \\t]+" MAPPING_FIELD "[ \\t]+" MAPPING_FIELD "', 'gn') f"
 #define PRESENT_MAPPINGS MAPPINGS("current_setting('ident_file')")
 #define NEW_MAPPINGS MAPPINGS("v")
 
@@ -97,6 +98,10 @@ static const struct effect {
      "SELECT 'pg_xact_commit_timestamp()' WHERE NOT v::bool AND "
      "current_setting('track_commit_timestamp')::bool",
      "= off deletes the times of all past commits, which this function returns",
+     false},
+    {"log_filename", "SELECT v WHERE v ~ '%.*/'",
+     "names directories by time, and no server starts unless you have created "
+     "the current one",
      false},
     {"max_connections",
      "SELECT count(*) || ' are connected' FROM pg_stat_activity WHERE "
@@ -172,9 +177,15 @@ static int judge(struct pgsql_conn *conn, const struct effect *effect,
     const char *list = pgsql_conn_text(conn, "list");
 
     free(quoted);
-    if (!answered)
+    if (!answered && effect->refuses)
         return ORDER_TASK_FAIL("cannot check %s: %s", effect->name,
                                pgsql_conn_error(conn));
+    /* The change may be the repair, as of a file that the server cannot read. */
+    if (!answered) {
+        printf("warning\tThe effect of %s is unknown: %s.\n", effect->name,
+               pgsql_conn_error(conn));
+        return 0;
+    }
     if (*list != '\0' && effect->refuses)
         return ORDER_TASK_FAIL("%s %s: %s", effect->name, effect->text, list);
     if (*list != '\0')
@@ -327,8 +338,8 @@ void pgsql_effects_warn_of_lists(const struct pgsql_paths *paths,
     buf_free(&warning);
 }
 
-/* A reload takes all files. The agent reloads whenever it writes one of its own. */
-static void name_edited_files(struct pgsql_conn *conn)
+/* The agent reloads whenever it writes one of its own. */
+void pgsql_effects_name_edited_files(struct pgsql_conn *conn)
 {
     if (pgsql_conn_query(
             conn, "SELECT string_agg(f, ', ' ORDER BY f) AS list FROM (SELECT "
@@ -365,302 +376,7 @@ int pgsql_effects_check_settings(struct pgsql_session *session,
     warn_of_wal(session, path, "max_wal_size");
     warn_of_wal(session, path, "wal_keep_size");
     warn_of_standbys(session, path, present);
-    name_edited_files(session->conn);
+    pgsql_effects_name_edited_files(session->conn);
     buf_free(&value);
     return rc;
-}
-
-/* --- rules --- */
-
-/* Takes the path. A line with quotes before its options, a continuation or an inclusion is `vague`. Without TLS,
- * hostssl matches nobody. A `masked` address has its netmask in the next column. inet refuses
- * one with fewer than four numbers, which the server accepts. */
-#define RULES                                                                  \
-    "WITH rule AS (SELECT n, f[1] AS type, string_to_array(f[2], ',') AS "     \
-    "dbs, string_to_array(f[3], ',') AS users, f[4] AS address, CASE WHEN "    \
-    "vague THEN NULL WHEN masked AND f[4] || f[5] ~ ':|([.].*){6}' THEN "      \
-    "set_masklen(f[4]::inet, masklen("                                         \
-    "inet_merge(f[5]::inet, f[5]::inet | ~ f[5]::inet))) WHEN "                \
-    "f[4] ~ '^[0-9a-fA-F:.]+/[0-9]+$' AND f[4] ~ ':|([.].*){3}' THEN "         \
-    "f[4]::inet END AS "                                                       \
-    "net, method, method = 'reject' AND NOT vague AS rejects, "                \
-    "f[1] = 'hostssl' AND array_to_string(f[5:], ' ') ~ '(^| )(cert( "         \
-    "|$)|clientcert=)' AS certifies, f, vague FROM "                           \
-    "regexp_split_to_table(encode(pg_read_binary_file(%s), 'escape'), '\\n') " \
-    "WITH ORDINALITY t (line, n), btrim(regexp_replace(line, '#.*', ''), "     \
-    "E' \\t\\r') bare, regexp_split_to_array(bare, '\\s+') f, "                \
-    "textregexeq(f[4] || ' ' || f[5], '^[0-9a-fA-F:.]+ [0-9a-fA-F]*[:.]') "    \
-    "masked, "                                                                 \
-    "lower(f[4 + (f[1] <> 'local')::int + (masked IS TRUE)::int]) method, "    \
-    "textregexeq(regexp_replace(bare, '\\s[a-z_]+=.*[^\\\\]$', ''), "          \
-    "'[\"\\\\]|,\\s|^include') vague WHERE (bare ~ "                           \
-    "'^(host|local|include)' OR "                                              \
-    "vague) AND (f[1] <> 'hostssl' OR current_setting('ssl')::bool)) "
-
-/* Whether the client `c` fails if this rule matches it. */
-#define FAILS                                                                  \
-    "coalesce(NOT vague AND (rejects OR certifies AND c.uncertified OR "       \
-    "method IN ('scram-sha-256', 'md5', 'password') AND c.passwordless), "     \
-    "false)"
-
-/* Whether this rule matches the client `c`, as it is connected now. MAY_MATCH also holds for what only the
- * server can tell: host names, samenet, lists in files, patterns, and vague lines. */
-#define FITS_TYPE                                                              \
-    "type !~ CASE WHEN c.address IS NULL THEN '^host' WHEN c.ssl THEN "        \
-    "'^(local|hostnossl)' ELSE '^(local|hostssl)' END"
-#define MATCHES                                                                \
-    "(" FITS_TYPE " AND NOT vague AND type !~ 'gssenc' AND dbs && c.dbs AND "  \
-    "users && c.names AND (type = 'local' OR address = 'all' OR c.address "    \
-    "<<= net))"
-#define MAY_MATCH                                                              \
-    "(" FITS_TYPE " AND (vague OR (dbs && c.dbs OR dbs::text ~ '[@/]') AND "   \
-    "(users && c.names OR users::text ~ '[@/]') AND coalesce(c.address <<= "   \
-    "net, true)))"
-
-/* Of the first rule that may admit the client `c`, or certainly refuses it. With an
- * `external` method, something other than the server decides. */
-#define VERDICT                                                                \
-    "(SELECT NOT " FAILS " AS admitted, CASE WHEN NOT vague AND method ~ "     \
-    "'^(ident|peer|ldap|pam|gss|radius|oauth)$' THEN method END AS external, " \
-    "encode(sha256(textsend(f[array_position(f, method):]::text)), 'hex') AS " \
-    "options FROM rule WHERE CASE WHEN " FAILS " THEN " MATCHES                \
-    " ELSE " MAY_MATCH " END ORDER BY n LIMIT 1) verdict"
-
-/* The client `c`, and after a tab a word for each rule that may be the one that admits it: a hash, or "sure"
- * for the rule that certainly matches. NULL if there is none. */
-#define ENTRANCES                                                              \
-    "(SELECT client || E'\\t' || string_agg(CASE WHEN " MATCHES                \
-    " THEN 'sure' ELSE "                                                       \
-    "left(encode(sha256(textsend(CASE WHEN vague THEN f ELSE f[:4] "           \
-    "END::text)), 'hex'), 12) END, ' ') FROM rule WHERE " MAY_MATCH            \
-    " AND NOT " FAILS                                                          \
-    " AND n <= coalesce((SELECT min(n) FROM rule WHERE " MATCHES "), n))"
-
-/* The role `r` and its groups, as a rule names them. pg_has_role() would count a superuser into each. */
-#define GROUPS                                                                 \
-    "ARRAY(WITH RECURSIVE g (id) AS (SELECT r.oid UNION SELECT roleid FROM "   \
-    "pg_auth_members JOIN g ON member = id) SELECT '+' || "                    \
-    "pg_get_userbyid(id) FROM g)"
-
-/* The agent's own rules admit the standbys, and on the socket the first superuser. A physical WAL sender
- * has no database, and matches only the keyword replication. */
-static bool ask(const struct pgsql_session *session, const char *path)
-{
-    char quoted[2 * PATH_MAX + 64];
-
-    return pgsql_conn_query(
-        session->conn,
-        RULES
-        "SELECT string_agg(DISTINCT client || ' (' || external || E')\\t' || "
-        "options, E'\\n') AS external, string_agg(DISTINCT " ENTRANCES
-        ", E'\\n') AS entrances, string_agg(DISTINCT concat(client, "
-        "' (without ' || "
-        "nullif(concat_ws(' or ', CASE WHEN NOT ssl AND address IS NOT NULL "
-        "THEN 'TLS' END, CASE WHEN passwordless THEN 'a valid password' END), "
-        "'') || ')'), ', ') FILTER (WHERE admitted IS NOT TRUE) AS refused, "
-        "coalesce((SELECT NOT coalesce(rejects, "
-        "false) FROM rule WHERE type <> 'local' AND rejects IS NOT TRUE OR "
-        "type = 'host' AND dbs = "
-        "'{all}' AND users = '{all}' AND address IN ('all', '0.0.0.0/0') ORDER "
-        "BY n LIMIT 1), false)::int AS admits "
-        "FROM (SELECT DISTINCT usename::text, "
-        "ARRAY['all', usename::text] || roles, "
-        "coalesce(datname::text, 'replication'), CASE WHEN datname IS NULL "
-        "THEN '{replication}' ELSE ARRAY['all', datname::text] || CASE WHEN "
-        "datname = usename THEN ARRAY['sameuser'] END || CASE WHEN '+' || "
-        "datname = ANY (roles) THEN ARRAY['samerole', 'samegroup'] END END, "
-        "client_addr, ssl, ssl AND client_dn IS NULL, rolpassword IS NULL OR "
-        "rolvaliduntil < now() FROM pg_stat_activity JOIN pg_stat_ssl USING "
-        "(pid) JOIN pg_authid r ON r.oid = usesysid, LATERAL (SELECT " GROUPS
-        ") g (roles) WHERE (backend_type = "
-        "'client backend' OR backend_type = 'walsender' AND usename <> '%s') "
-        "AND (client_addr IS NOT NULL OR usename <> session_user AND "
-        "usesysid <> 10) AND usename !~ '^hotwarm' AND "
-        "application_name !~ '^hotwarm') c (name, names, db, dbs, address, "
-        "ssl, uncertified, passwordless) CROSS JOIN format('%%s to %%s from "
-        "%%s', name, db, coalesce(host(address), 'the socket')) client "
-        "LEFT JOIN LATERAL " VERDICT " ON true",
-        pgsql_conn_quote(path, quoted), ocf_text(session->ocf, PGSQL_REPUSER));
-}
-
-/* Returns the rest of the first line that begins with `len` bytes of `start`, or NULL. They may include the NUL. */
-static const char *find_line(const struct argv *lines, const char *start,
-                             size_t len)
-{
-    for (size_t i = 0; i < lines->count; i++) {
-        if (strncmp(lines->words[i], start, len) == 0)
-            return lines->words[i] + len;
-    }
-    return NULL;
-}
-
-/* Each list has a line for each client that an external method judges, with a hash of the method's options
- * after a tab. The agent cannot try their logins. */
-static void name_new_methods(const struct argv *present, const char *wanted)
-{
-    struct argv clients = {0};
-    struct buf list = {0};
-
-    config_file_split(wanted, &clients);
-    for (size_t i = 0; i < clients.count; i++) {
-        if (find_line(present, clients.words[i],
-                      strlen(clients.words[i]) + 1) == NULL)
-            buf_printf(&list, "%s%.*s", list.len > 0 ? ", " : "",
-                       (int)strcspn(clients.words[i], "\t"), clients.words[i]);
-    }
-    if (list.len > 0)
-        printf("warning\tThese connected clients would have to log in by "
-               "another method or with other options, which this command "
-               "cannot try: %s.\n",
-               buf_text(&list));
-    argv_free(&clients);
-    buf_free(&list);
-}
-
-static bool has_all_words(const char *text, const char *words)
-{
-    char word[16];
-
-    for (int len; sscanf(words, "%15s%n", word, &len) == 1; words += len) {
-        if (strstr(text, word) == NULL)
-            return false;
-    }
-    return true;
-}
-
-/* Takes the lines of ENTRANCES. A client without a new line is refused, or has gone. */
-static void name_doubtful(const struct argv *present, const char *wanted)
-{
-    struct argv entrances = {0};
-    struct buf list = {0};
-
-    config_file_split(wanted, &entrances);
-    for (size_t i = 0; i < present->count; i++) {
-        const char *line = present->words[i];
-        const size_t len = strcspn(line, "\t");
-        const char *rules =
-            line[len] != '\0' ? find_line(&entrances, line, len + 1) : NULL;
-
-        if (rules != NULL && strstr(rules, "sure") == NULL &&
-            !has_all_words(rules, line + len))
-            buf_printf(&list, "%s%.*s", list.len > 0 ? ", " : "", (int)len,
-                       line);
-    }
-    if (list.len > 0)
-        printf("warning\tThese connected clients lose a rule that may have "
-               "admitted them, and this command cannot tell whether another "
-               "one does: %s.\n",
-               buf_text(&list));
-    argv_free(&entrances);
-    buf_free(&list);
-}
-
-/* Such a rule matches the account, and then cannot verify its password. */
-static void name_old_hashes(struct pgsql_conn *conn, const char *path,
-                            const char *present)
-{
-    char quoted[2][2 * PATH_MAX + 64];
-
-    if (pgsql_conn_query(
-            conn,
-            "SELECT string_agg(rolname, ', ' ORDER BY rolname) AS list FROM "
-            "pg_authid r WHERE rolcanlogin AND rolpassword ^@ 'md5' AND EXISTS "
-            "(SELECT FROM ((" RULES "SELECT users, f FROM rule) EXCEPT (" RULES
-            "SELECT users, f FROM rule)) added "
-            "WHERE 'scram-sha-256' = ANY (f[5:6]) AND users && (ARRAY['all', "
-            "rolname::text] || " GROUPS "))",
-            pgsql_conn_quote(path, quoted[0]),
-            pgsql_conn_quote(present, quoted[1])) &&
-        *pgsql_conn_text(conn, "list") != '\0')
-        printf("warning\tA rule with scram-sha-256 refuses these roles until "
-               "their MD5 passwords are set again: %s.\n",
-               pgsql_conn_text(conn, "list"));
-}
-
-/* No command gives pg_ident.conf to the other nodes. If that file includes others, any map may exist. */
-static void name_missing_maps(const struct pgsql_session *session,
-                              const char *path, const char *present)
-{
-    struct pgsql_conn *conn = session->conn;
-    char quoted[2][2 * PATH_MAX + 64];
-
-    if (pgsql_conn_query(
-            conn,
-            "SELECT string_agg(DISTINCT map, ', ') AS list, "
-            "current_setting('ident_file') AS file FROM ((" RULES
-            "SELECT f FROM rule) EXCEPT (" RULES "SELECT f FROM rule)) added, "
-            "unnest(f[5:]) word, substring(word, '^map=\"?([^\",]+)\"?$') map "
-            "WHERE NOT EXISTS (SELECT FROM regexp_matches(encode("
-            "pg_read_binary_file(current_setting('ident_file'), 0, 1 << 24, "
-            "true), 'escape'), '^[ \\t]*\"?([^\\s\"#]+)', 'gn') m WHERE m[1] = "
-            "map OR m[1] ^@ 'include')",
-            pgsql_conn_quote(path, quoted[0]),
-            pgsql_conn_quote(present, quoted[1])) &&
-        *pgsql_conn_text(conn, "list") != '\0')
-        printf("warning\tOn %s, a new rule refuses its clients until you add "
-               "these maps to %s, and reload the server: %s.\n",
-               session->database->self, pgsql_conn_text(conn, "file"),
-               pgsql_conn_text(conn, "list"));
-}
-
-/* The server loads such a rule, and then refuses each client that it matches. */
-static bool adds_unverifiable(struct pgsql_conn *conn, const char *path,
-                              const char *present)
-{
-    char quoted[2][2 * PATH_MAX + 64];
-
-    return PGSQL_CONN_HOLDS(
-        conn,
-        "current_setting('ssl_ca_file') = '' AND EXISTS ((" RULES
-        "SELECT f FROM rule WHERE certifies) EXCEPT (" RULES
-        "SELECT f FROM rule))",
-        pgsql_conn_quote(path, quoted[0]),
-        pgsql_conn_quote(present, quoted[1]));
-}
-
-static int check_clients(const struct pgsql_session *session, const char *path,
-                         const char *present)
-{
-    struct pgsql_conn *conn = session->conn;
-    const bool admitted =
-        ask(session, present) && pgsql_conn_number(conn, "admits") == 1;
-    struct argv external = {0}, entrances = {0};
-    int rc = 0;
-
-    config_file_split(pgsql_conn_text(conn, "external"), &external);
-    config_file_split(pgsql_conn_text(conn, "entrances"), &entrances);
-    if (!ask(session, path))
-        rc = ORDER_TASK_FAIL("cannot compare the rules with the clients: %s",
-                             pgsql_conn_error(conn));
-    else if (admitted && pgsql_conn_number(conn, "admits") == 0)
-        rc = ORDER_TASK_FAIL("these rules would lock out every client that "
-                             "uses TCP: keep a rule that admits one");
-    else if (*pgsql_conn_text(conn, "refused") != '\0')
-        printf("warning\tThese connected clients could not log in again: %s.\n",
-               pgsql_conn_text(conn, "refused"));
-    if (rc == 0) {
-        name_new_methods(&external, pgsql_conn_text(conn, "external"));
-        name_doubtful(&entrances, pgsql_conn_text(conn, "entrances"));
-    }
-    argv_free(&external);
-    argv_free(&entrances);
-    return rc;
-}
-
-int pgsql_effects_check_rules(const struct pgsql_session *session,
-                              const char *path, const char *present)
-{
-    struct pgsql_conn *conn = session->conn;
-
-    if (adds_unverifiable(conn, path, present))
-        return ORDER_TASK_FAIL(
-            "a rule that demands a certificate would lock out "
-            "its clients, because the server has no authority "
-            "to verify it: first set ssl_ca_file");
-    if (check_clients(session, path, present) != 0)
-        return 1;
-    name_old_hashes(conn, path, present);
-    name_missing_maps(session, path, present);
-    name_edited_files(conn);
-    return 0;
 }

@@ -6,6 +6,7 @@
 
 #include "agents/database/order/config_certificate.h"
 #include "agents/database/pgsql/commands/effects.h"
+#include "agents/database/pgsql/commands/effects_rules.h"
 #include "agents/database/pgsql/server/param.h"
 #include "agents/database/pgsql/server/pgbouncer.h"
 #include "agents/database/pgsql/server/standby_settings.h"
@@ -243,7 +244,7 @@ static int try_file(void *context, const char *path, const char *const *words)
     snprintf(present, sizeof present, "%.*s", (int)(strrchr(path, '.') - path),
              path);
     return words != NULL ? pgsql_effects_check_settings(session, path, present)
-                         : pgsql_effects_check_rules(session, path, present);
+                         : pgsql_effects_rules_check(session, path, present);
 }
 
 static int foresee(void *context, const char *path, const struct argv *names,
