@@ -51,8 +51,26 @@ static int link_or_copy(int from_dir, int to_dir, const char *name)
     return errno == EPERM ? copy_file(from_dir, to_dir, name) : errno;
 }
 
-/* Creates `to`, with the file `only` from the directory `from`; NULL: with all its files. */
-static int link_into(const char *from, const char *to, const char *only)
+static bool has_form(const char *file, const char *name, const char *suffixes)
+{
+    const size_t len = strlen(name);
+
+    return strncmp(file, name, len) == 0 &&
+           fnmatch(suffixes, file + len, FNM_EXTMATCH) == 0;
+}
+
+/* Servers with the same `dir` share the directory, and one's name may begin with the other's, or with "temp-". */
+static bool is_part_of(const char *file, const char *name)
+{
+    return has_form(file, name,
+                    "?(.manifest|.+([0-9]).@(base|incr).@(aof|rdb))") ||
+           (strncmp(file, "temp-", 5) == 0 &&
+            has_form(file + 5, name, ".@(incr|manifest)"));
+}
+
+/* Creates `to`, with files of the directory `from`: the file `only`, or the parts of the AOF `aof`, or all if both are NULL. */
+static int link_into(const char *from, const char *to, const char *only,
+                     const char *aof)
 {
     const struct dirent *entry;
     DIR *dir = opendir(from);
@@ -66,7 +84,8 @@ static int link_into(const char *from, const char *to, const char *only)
     else if (only != NULL)
         rc = link_or_copy(dirfd(dir), target, only);
     while (rc == 0 && only == NULL && (entry = readdir(dir)) != NULL) {
-        if (entry->d_name[0] != '.')
+        if (aof != NULL ? is_part_of(entry->d_name, aof)
+                        : entry->d_name[0] != '.')
             rc = link_or_copy(dirfd(dir), target, entry->d_name);
     }
     if (target >= 0)
@@ -103,9 +122,9 @@ static int keep(const struct redis_config *config, bool aof, const char *kept)
     snprintf(from, sizeof from, "%s/%s", dir, name);
     snprintf(to, sizeof to, "%s/" REDIS_FILE_KEEPING "/%s", dir, name);
     if (aof)
-        rc = mkdir(draft, 0700) == 0 ? link_into(from, to, NULL) : errno;
+        rc = mkdir(draft, 0700) == 0 ? link_into(from, to, NULL, NULL) : errno;
     else
-        rc = link_into(dir, draft, config->values[REDIS_SET_DBFILENAME]);
+        rc = link_into(dir, draft, config->values[REDIS_SET_DBFILENAME], NULL);
     snprintf(to, sizeof to, "%s/%s", dir, kept);
     if (rc == 0 && rename(draft, to) != 0)
         rc = errno;
@@ -134,17 +153,6 @@ int redis_old_data_link(const struct redis_config *config, bool aof,
     }
     as_user_end(&user);
     return rc;
-}
-
-/* Servers with the same `dir` share the directory, and one's name may begin with the other's. */
-static bool is_part_of(const char *file, const char *name)
-{
-    const size_t len = strlen(name);
-    const char *stem = file + (strncmp(file, "temp-", 5) == 0 ? 5 : 0);
-
-    return strncmp(stem, name, len) == 0 &&
-           fnmatch("?(.manifest|.incr|.+([0-9]).@(base|incr).@(aof|rdb))",
-                   stem + len, FNM_EXTMATCH) == 0;
 }
 
 static bool has_other_aof(const char *path, const char *name)
@@ -194,7 +202,7 @@ static int move_entry(const struct redis_config *config, const char *from,
         !(S_ISLNK(st.st_mode) || has_other_aof(from, name)) ||
         stat(from, &st) != 0 || !S_ISDIR(st.st_mode))
         return rename(from, to) == 0 || errno == ENOENT ? 0 : errno;
-    int rc = link_into(from, to, NULL);
+    int rc = link_into(from, to, NULL, name);
 
     /* Redis cannot write an AOF on another file system than its `dir`, so such a link must go. */
     if (rc == EXDEV)
