@@ -11,7 +11,7 @@
 #include "tools/setup/setup_cib.h"
 
 struct plan {
-    char archive[2 * BACKUP_TEXT_BYTES];
+    char archive[2 * BACKUP_TEXT_BYTES], timeout[48];
     const char *settings[4];
     json_t *changes; /* of the parameters */
     bool asks;       /* backups are deleted or abandoned */
@@ -49,6 +49,28 @@ static int check_nodes(struct backup *backup)
     return code == COMMAND_GOOD ? code : COMMAND_UNSAFE;
 }
 
+/* After check_nodes: if a node has no archive_timeout, all get the shortest that is set. A resumed setup finds the same one. */
+static void plan_timeout(const struct order *order, struct plan *plan)
+{
+    long shortest_s = 0;
+
+    for (size_t i = 0; i < order->count; i++) {
+        const long seconds =
+            strtol(tree_get_text(order->answers[i].values, "archive_timeout"),
+                   NULL, 10);
+
+        if (seconds == 0 || *order_noted(order, "timeout") != '\0')
+            plan->settings[2] = plan->timeout;
+        if (seconds > 0 && (shortest_s == 0 || seconds < shortest_s))
+            shortest_s = seconds;
+    }
+    if (shortest_s == 0)
+        strcpy(plan->timeout, "archive_timeout=5min");
+    else
+        snprintf(plan->timeout, sizeof plan->timeout, "archive_timeout=%lds",
+                 shortest_s);
+}
+
 static int plan_pgbackrest(struct backup *backup, struct plan *plan)
 {
     struct order *order = &backup->order;
@@ -78,9 +100,7 @@ static int plan_pgbackrest(struct backup *backup, struct plan *plan)
 
     choose(order, plan, "backup_keep", given[BACKUP_KEEP],
            backup_answer(backup, "keep"));
-    if (strcmp(backup_answer(backup, "archive_timeout"), "0") == 0 ||
-        *order_noted(order, "timeout") != '\0')
-        plan->settings[2] = "archive_timeout=5min";
+    plan_timeout(order, plan);
     return code;
 }
 
