@@ -76,8 +76,9 @@
 #define BARRIERS                                                               \
     "(SELECT encode(sha256(textsend(f::text)), 'hex') FROM rule "              \
     "WHERE " MAY_MATCH " AND (" FAILS                                          \
-    " OR vague AND 'reject' = ANY (f)) AND n < ALL (SELECT n FROM rule "       \
-    "WHERE " MATCHES ")) b (barrier)"
+    " OR vague AND ('reject' = ANY (f) OR type ~ '^include' OR "               \
+    "right(f[cardinality(f)], 1) = chr(92))) AND "                             \
+    "n < ALL (SELECT n FROM rule WHERE " MATCHES ")) b (barrier)"
 
 /* The role `r` and its groups, as a rule names them. pg_has_role() would count a superuser into each. */
 #define GROUPS                                                                 \
@@ -145,13 +146,18 @@ static void name_new(const struct argv *present, const char *wanted,
 {
     struct argv clients = {0};
     struct buf list = {0};
+    const char *last = "";
 
     config_file_split(wanted, &clients);
     for (size_t i = 0; i < clients.count; i++) {
-        if (find_line(present, clients.words[i],
-                      strlen(clients.words[i]) + 1) == NULL)
-            buf_printf(&list, "%s%.*s", list.len > 0 ? ", " : "",
-                       (int)strcspn(clients.words[i], "\t"), clients.words[i]);
+        const char *line = clients.words[i];
+        const size_t len = strcspn(line, "\t");
+
+        if (find_line(present, line, strlen(line) + 1) != NULL ||
+            strncmp(line, last, len + 1) == 0)
+            continue;
+        buf_printf(&list, "%s%.*s", list.len > 0 ? ", " : "", (int)len, line);
+        last = line;
     }
     if (list.len > 0)
         printf("warning\tThese connected clients %s: %s.\n", risk,
