@@ -49,26 +49,45 @@ static int check_nodes(struct backup *backup)
     return code == COMMAND_GOOD ? code : COMMAND_UNSAFE;
 }
 
-/* After check_nodes: if a node has no archive_timeout, all get the shortest that is set. A resumed setup finds the same one. */
-static void plan_timeout(const struct order *order, struct plan *plan)
+static long timeout_s_of(const struct order *order, size_t answer)
 {
+    return strtol(
+        tree_get_text(order->answers[answer].values, "archive_timeout"), NULL,
+        10);
+}
+
+/*
+ * After check_nodes: if the primary has no archive_timeout, all get the shortest
+ * that is set. A resumed setup must spell it the same. The primary's own may be
+ * from ALTER SYSTEM, which no file overrides, so that is left alone.
+ */
+static void plan_timeout(struct backup *backup, struct plan *plan)
+{
+    enum { DEFAULT_S = 300 };
+    const struct order *order = &backup->order;
+    const bool sets =
+        timeout_s_of(order, 0) == 0 || *order_noted(order, "timeout") != '\0';
     long shortest_s = 0;
 
     for (size_t i = 0; i < order->count; i++) {
-        const long seconds =
-            strtol(tree_get_text(order->answers[i].values, "archive_timeout"),
-                   NULL, 10);
+        const long seconds = timeout_s_of(order, i);
 
-        if (seconds == 0 || *order_noted(order, "timeout") != '\0')
-            plan->settings[2] = plan->timeout;
+        if (seconds == 0 && !sets)
+            backup_warn(
+                backup, order->answers[i].node,
+                "Only some nodes have an archive_timeout, so after a "
+                "failover the archive can lack old commits. Set it for all "
+                "with hotwarm config.");
         if (seconds > 0 && (shortest_s == 0 || seconds < shortest_s))
             shortest_s = seconds;
     }
-    if (shortest_s == 0)
+    if (shortest_s == 0 || shortest_s == DEFAULT_S)
         strcpy(plan->timeout, "archive_timeout=5min");
     else
         snprintf(plan->timeout, sizeof plan->timeout, "archive_timeout=%lds",
                  shortest_s);
+    if (sets)
+        plan->settings[2] = plan->timeout;
 }
 
 static int plan_pgbackrest(struct backup *backup, struct plan *plan)
@@ -100,7 +119,8 @@ static int plan_pgbackrest(struct backup *backup, struct plan *plan)
 
     choose(order, plan, "backup_keep", given[BACKUP_KEEP],
            backup_answer(backup, "keep"));
-    plan_timeout(order, plan);
+    if (code == COMMAND_GOOD)
+        plan_timeout(backup, plan);
     return code;
 }
 
