@@ -38,6 +38,7 @@ enum failover_result standby_monitor(struct action *action)
     unsigned pauses = 0;
 
     while (failover->out.followed && failover->out.state == HEALTH_STALLED &&
+           failover->out.reason.code != HEALTH_CANNOT_RECEIVE &&
            (result == FAILOVER_DONE || result == FAILOVER_WAITS) &&
            ocf_now_ms() < until) {
         if (pauses++ == CONNECT_PAUSES && is_primary_down(action))

@@ -12,9 +12,9 @@ static const char *const states[] = {"unknown", "primary", "streaming",
                                      "foreign", "busy"};
 
 static const char *const codes[] = {
-    "other",          "possible-loss", "choose-data", "unreachable",
-    "resynchronizes", "cannot-apply",  "behind",      "unacknowledged",
-    "unfollowed",     "other-series"};
+    "other",          "possible-loss", "choose-data",   "unreachable",
+    "resynchronizes", "cannot-apply",  "behind",        "unacknowledged",
+    "unfollowed",     "other-series",  "cannot-receive"};
 
 struct health_reason health_make_reason(enum health_code code, const char *node)
 {

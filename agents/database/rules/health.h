@@ -68,7 +68,8 @@ enum health_code {
     HEALTH_LAGS,           /* it applies writes, but is far behind */
     HEALTH_UNACKNOWLEDGED, /* too few standbys answer a strict primary */
     HEALTH_UNFOLLOWED,     /* too few are connected to it, and writes wait */
-    HEALTH_OTHER_SERIES /* it needs a copy from `node`, which has another series */
+    HEALTH_OTHER_SERIES, /* it needs a copy from `node`, which has another series */
+    HEALTH_CANNOT_RECEIVE /* an error has stopped its receiver, and may do so again */
 };
 
 struct health_reason {

@@ -75,6 +75,8 @@ static void read_back(void **state)
     health_print(&(struct health){.state = HEALTH_STALLED}, text);
     health_parse(text, &read);
     assert_false(read.uncoded);
+    health_parse("state stalled\nreason cannot-receive\n", &read);
+    assert_int_equal(read.reason.code, HEALTH_CANNOT_RECEIVE);
     health_parse("later 1\nstate streaming\n", &read);
     assert_int_equal(read.state, HEALTH_STREAMING);
     assert_true(read.uncoded);
