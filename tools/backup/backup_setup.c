@@ -6,6 +6,7 @@
 #include "tools/backup/backup.h"
 #include "tools/commands/confirm.h"
 #include "tools/config/config_change.h"
+#include "tools/config/config_state.h"
 #include "tools/facts/reports.h"
 #include "tools/output/report.h"
 #include "tools/setup/setup_cib.h"
@@ -58,15 +59,16 @@ static long timeout_s_of(const struct order *order, size_t answer)
 
 /*
  * After check_nodes: if the primary has no archive_timeout, all get the shortest
- * that is set. A resumed setup must spell it the same. The primary's own may be
- * from ALTER SYSTEM, which no file overrides, so that is left alone.
+ * that is set. A resumed setup must decide and spell it the same. The primary's
+ * own may be from ALTER SYSTEM, which no file overrides, so that is left alone.
  */
 static void plan_timeout(struct backup *backup, struct plan *plan)
 {
     enum { DEFAULT_S = 300 };
     const struct order *order = &backup->order;
-    const bool sets =
-        timeout_s_of(order, 0) == 0 || *order_noted(order, "timeout") != '\0';
+    const bool sets = *order_noted(order, CONFIG_ID) != '\0'
+                          ? *order_noted(order, "timeout") != '\0'
+                          : timeout_s_of(order, 0) == 0;
     long shortest_s = 0;
 
     for (size_t i = 0; i < order->count; i++) {
@@ -236,7 +238,7 @@ static int turn_on_archive(struct backup *backup, const struct plan *plan)
     if (code == COMMAND_GOOD && json_object_size(plan->changes) > 0)
         code = set_parameters(order, plan->changes);
     /* Only settings that differ between the nodes need keep other commands out. */
-    if (*order_noted(order, "config-id") == '\0' &&
+    if (*order_noted(order, CONFIG_ID) == '\0' &&
         order_finish(order) != COMMAND_GOOD)
         return COMMAND_FAILED;
     return code;
