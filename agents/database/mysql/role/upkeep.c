@@ -141,16 +141,17 @@ static void keep_receiver_error(struct mysql_session *session,
     const unsigned error =
         (unsigned)mysql_conn_number(session->conn, "Last_IO_Errno");
     const struct driver_status *failed = &session->failed;
+    const bool stands = failed->trouble[0] != '\0' &&
+                        strcmp(status->source, failed->source) == 0 &&
+                        position_has(&failed->position, &status->position);
 
     if (mysql_source_is_stopped(session->conn, "IO") && error != 0 &&
-        !status->refused && !mysql_conn_is_denial(error)) {
+        !status->refused && !mysql_conn_is_denial(error))
         session->failed = *status;
-    } else if (status->trouble[0] == '\0' && failed->trouble[0] != '\0' &&
-               strcmp(status->source, failed->source) == 0 &&
-               position_has(&failed->position, &status->position)) {
+    else if (stands && status->trouble[0] == '\0')
         memcpy(status->trouble, failed->trouble, sizeof status->trouble);
+    if (stands && status->trouble_code == HEALTH_OTHER)
         status->trouble_code = HEALTH_CANNOT_RECEIVE;
-    }
 }
 
 static void tend_replication(struct mysql_session *session,
