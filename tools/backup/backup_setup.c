@@ -77,9 +77,9 @@ static void plan_timeout(struct backup *backup, struct plan *plan)
         if (seconds == 0 && !sets)
             backup_warn(
                 backup, order->answers[i].node,
-                "Only some nodes have an archive_timeout, so after a "
-                "failover the archive can lack old commits. Set it for all "
-                "with hotwarm config.");
+                "Only some nodes have an archive_timeout. After a failover, "
+                "commits can wait without a limit for the archive. Type: "
+                "hotwarm config RESOURCE set archive_timeout=SECONDS");
         if (seconds > 0 && (shortest_s == 0 || seconds < shortest_s))
             shortest_s = seconds;
     }

@@ -16,8 +16,8 @@ struct mysql_session {
     struct mysql_conn *conn;
     const struct mysql_dialect *dialect; /* set once connected */
     struct tally_lags lags;              /* from the last status */
-    struct driver_status
-        failed; /* the last one in which an error had stopped the receiver */
+    /* The last status in which an error had stopped the receiver. */
+    struct driver_status failed;
     /* For inspect.h. Without `has_status`, the next two may be outdated. */
     bool has_status, writable, was_reset;
     /* For closing.h: it has dealt with large statements; the server has to be started again. */

@@ -425,7 +425,7 @@ static void judge_packet(struct config_setting *setting)
                    "1G, and limit the clients with max_allowed_packet");
 }
 
-/* It runs whenever a standby begins to apply writes. The restart of the first standby finds the other faults. */
+/* init_slave runs whenever a standby begins to apply writes. The restart of the first standby finds the other faults. */
 static void judge_init(struct mysql_conn *conn, struct config_setting *setting)
 {
     struct buf fault = {0};

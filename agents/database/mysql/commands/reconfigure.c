@@ -25,8 +25,8 @@ static const char GROUPS[] =
 
 /* SET GLOBAL would be wrong for the node's role, or would not have the effect of a start. */
 static const char AT_START[] =
-    "@(slave_*|replica_*|init_@(slave|replica)|binlog_format|event_"
-    "scheduler|" MYSQL_TRUST
+    "@(slave_*|replica_*|init_@(slave|replica)|binlog_format|"
+    "event_scheduler|" MYSQL_TRUST
     "|innodb_buffer_pool_size|ssl_*|tls_*|plugin_load?(_add))";
 
 /* They shape new tables, and the binary log does not carry them. After SET GLOBAL, a standby's replication
