@@ -68,9 +68,21 @@ static bool is_part_of(const char *file, const char *name)
             has_form(file + 5, name, ".@(incr|manifest)"));
 }
 
-/* Creates `to`, with files of the directory `from`: the file `only`, or the parts of the AOF `aof`, or all if both are NULL. */
-static int link_into(const char *from, const char *to, const char *only,
-                     const char *aof)
+/* A manifest that was renamed by hand lists files of another name. So any file that the server can read may be in it. */
+static bool may_be_listed(int dir, const char *file, const char *name)
+{
+    struct stat st;
+
+    return is_part_of(file, name) ||
+           (file[0] != '.' && fstatat(dir, file, &st, 0) == 0 &&
+            S_ISREG(st.st_mode) && faccessat(dir, file, R_OK, AT_EACCESS) == 0);
+}
+
+enum selection { THE_FILE, ITS_PARTS, POSSIBLE_PARTS };
+
+/* Creates `to`, with files of the directory `from`. `name` is that of a file, or of an AOF. */
+static int link_into(const char *from, const char *to, const char *name,
+                     enum selection selection)
 {
     const struct dirent *entry;
     DIR *dir = opendir(from);
@@ -81,11 +93,12 @@ static int link_into(const char *from, const char *to, const char *only,
     if (mkdir(to, 0700) != 0 ||
         (target = open(to, O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0)
         rc = errno;
-    else if (only != NULL)
-        rc = link_or_copy(dirfd(dir), target, only);
-    while (rc == 0 && only == NULL && (entry = readdir(dir)) != NULL) {
-        if (aof != NULL ? is_part_of(entry->d_name, aof)
-                        : entry->d_name[0] != '.')
+    else if (selection == THE_FILE)
+        rc = link_or_copy(dirfd(dir), target, name);
+    while (rc == 0 && selection != THE_FILE && (entry = readdir(dir)) != NULL) {
+        if (selection == ITS_PARTS
+                ? is_part_of(entry->d_name, name)
+                : may_be_listed(dirfd(dir), entry->d_name, name))
             rc = link_or_copy(dirfd(dir), target, entry->d_name);
     }
     if (target >= 0)
@@ -122,9 +135,13 @@ static int keep(const struct redis_config *config, bool aof, const char *kept)
     snprintf(from, sizeof from, "%s/%s", dir, name);
     snprintf(to, sizeof to, "%s/" REDIS_FILE_KEEPING "/%s", dir, name);
     if (aof)
-        rc = mkdir(draft, 0700) == 0 ? link_into(from, to, NULL, NULL) : errno;
+        rc = mkdir(draft, 0700) == 0
+                 ? link_into(from, to, config->values[REDIS_SET_APPENDFILENAME],
+                             POSSIBLE_PARTS)
+                 : errno;
     else
-        rc = link_into(dir, draft, config->values[REDIS_SET_DBFILENAME], NULL);
+        rc = link_into(dir, draft, config->values[REDIS_SET_DBFILENAME],
+                       THE_FILE);
     snprintf(to, sizeof to, "%s/%s", dir, kept);
     if (rc == 0 && rename(draft, to) != 0)
         rc = errno;
@@ -202,7 +219,7 @@ static int move_entry(const struct redis_config *config, const char *from,
         !(S_ISLNK(st.st_mode) || has_other_aof(from, name)) ||
         stat(from, &st) != 0 || !S_ISDIR(st.st_mode))
         return rename(from, to) == 0 || errno == ENOENT ? 0 : errno;
-    int rc = link_into(from, to, NULL, name);
+    int rc = link_into(from, to, name, ITS_PARTS);
 
     /* Redis cannot write an AOF on another file system than its `dir`, so such a link must go. */
     if (rc == EXDEV)
