@@ -55,6 +55,7 @@ driver_sources += \
 	agents/database/mysql/replication/sync.c agents/database/mysql/replication/sync.h \
 	agents/database/mysql/replication/tail.c agents/database/mysql/replication/tail.h \
 	agents/database/mysql/report/compare.c agents/database/mysql/report/compare.h \
+	agents/database/mysql/report/encryption.c agents/database/mysql/report/encryption.h \
 	agents/database/mysql/report/describe.c agents/database/mysql/report/describe.h \
 	agents/database/mysql/server/init_connect.c agents/database/mysql/server/init_connect.h \
 	agents/database/mysql/report/inspect.c agents/database/mysql/report/inspect.h \

@@ -13,6 +13,7 @@
 #include "agents/database/mysql/replication/source.h"
 #include "agents/database/mysql/replication/status.h"
 #include "agents/database/mysql/report/compare.h"
+#include "agents/database/mysql/report/encryption.h"
 #include "agents/database/mysql/role/logging.h"
 #include "agents/database/mysql/server/accepted.h"
 #include "agents/database/mysql/server/account.h"
@@ -457,73 +458,6 @@ static bool check_history(const struct check *check)
         "data_type='bigint' AND generation_expression='ROW START' LIMIT 3");
 }
 
-/* InnoDB writes each character of a name that is no letter or digit with "@", so "/" and "#" are its own. */
-#define QUOTED(part)                                                           \
-    "CONCAT('`', REPLACE(CONVERT(CONVERT(BINARY " part                         \
-    " USING filename) USING utf8mb4), '`', '``'), '`')"
-
-/*
- * A server starts without a table's key, and replicates until that table is
- * written. Only opening it shows a wrong key, so this opens one table for each.
- * Other plugins than the one for files would ask another machine.
- */
-static bool check_encryption(const struct check *check)
-{
-    struct mysql_conn *conn = check->conn;
-    char table[2 * MYSQL_PATH_BYTES];
-
-    if (!mysql_conn_exec(conn,
-                         "SELECT plugin_status FROM information_schema.plugins "
-                         "WHERE plugin_name='file_key_management'"))
-        return false;
-    if (strcmp(mysql_conn_text(conn, "plugin_status"), "ACTIVE") != 0)
-        return true;
-    for (uint64_t key = 0;;) {
-        if (!mysql_conn_exec(conn,
-                             "SELECT current_key_id AS id, CONCAT(" QUOTED("SUB"
-                                                                           "STR"
-                                                                           "ING"
-                                                                           "_IN"
-                                                                           "DEX"
-                                                                           "(na"
-                                                                           "me,"
-                                                                           " '/"
-                                                                           "', "
-                                                                           "1)") ", '.', " QUOTED(
-                                 "SUBSTRING_INDEX(SUBSTRING_INDEX(name, '/', "
-                                 "-1), '#', 1)") ") AS quoted "
-                                                 "FROM "
-                                                 "information_schema.innodb_"
-                                                 "tablespaces_encryption WHERE "
-                                                 "current_key_id>%" PRIu64
-                                                 " AND min_key_version>0 AND "
-                                                 "name LIKE '%%/%%' AND name "
-                                                 "NOT RLIKE '/(FTS_|#)' ORDER "
-                                                 "BY current_key_id, space "
-                                                 "LIMIT 1",
-                             key))
-            return mysql_conn_is_refusal(conn); /* that table is a plugin too */
-        key = mysql_conn_number(conn, "id");
-        if (key == 0)
-            return true;
-        snprintf(table, sizeof table, "%s", mysql_conn_text(conn, "quoted"));
-        if (mysql_conn_exec(conn,
-                            "SET STATEMENT lock_wait_timeout=0 FOR SELECT 1 "
-                            "FROM %s LIMIT 0",
-                            table))
-            continue;
-        if (!mysql_conn_is_refusal(conn))
-            return false;
-        if (mysql_conn_errno(conn) == MYSQL_CORRUPT_TABLE ||
-            mysql_conn_errno(conn) == MYSQL_NOT_IN_ENGINE)
-            inspection_fail(
-                check->inspection, check->row,
-                "the encrypted table %s does not open, so key %" PRIu64
-                " is probably missing or wrong",
-                table, key);
-    }
-}
-
 static bool check_outside(const struct check *check)
 {
     return report_briefly(
@@ -660,7 +594,6 @@ static const struct {
               {PRECONDITION_MYSQL_PASSWORDS, WRITABLE, check_passwords},
               {PRECONDITION_MYSQL_KEYS, WRITABLE, check_keys},
               {PRECONDITION_MYSQL_HISTORY, WRITABLE, check_history},
-              {PRECONDITION_MYSQL_ENCRYPTION, MARIADB, check_encryption},
               {PRECONDITION_MYSQL_OUTSIDE, MYSQL, check_outside},
               {PRECONDITION_MYSQL_ENGINES, WRITABLE, check_engines}};
 
@@ -698,5 +631,6 @@ bool mysql_inspect(void *context, struct inspection *inspection)
             inspection_checked(inspection, check.row);
     }
     mysql_compare(session, inspection);
+    mysql_encryption_inspect(session, inspection);
     return true;
 }
