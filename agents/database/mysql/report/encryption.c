@@ -4,11 +4,17 @@
 
 #include "agents/database/runtime/budget.h"
 
-enum { UNKNOWN_TABLE = 1109, CORRUPT_TABLE = 1877, NOT_IN_ENGINE = 1932 };
+enum {
+    UNKNOWN_TABLE = 1109,
+    UNKNOWN_VARIABLE = 1193,
+    CORRUPT_TABLE = 1877,
+    NOT_IN_ENGINE = 1932
+};
 
 static const enum precondition ROW = PRECONDITION_MYSQL_ENCRYPTION;
 
-/* InnoDB writes the special characters of a name with "@", so "/" and "#" are its own. */
+/* InnoDB writes the special characters of a name with "@", so "/" and "#" are its own. It appends "@@@"
+ * to the name of a device, such as "con". */
 #define QUOTED(part)                                                           \
     "'`', REPLACE(CONVERT(CONVERT(BINARY " part                                \
     " USING filename) USING utf8mb4), '`', '``'), '`'"
@@ -19,22 +25,18 @@ static const enum precondition ROW = PRECONDITION_MYSQL_ENCRYPTION;
 static const char SAMPLES[] =
     "SELECT id, CONCAT(" SCHEMA ", '.', " TABLE
     ") AS quoted FROM (SELECT current_key_id AS id, "
-    "SUBSTRING_INDEX(name, '#', 1) AS path, ROW_NUMBER() OVER (PARTITION BY "
-    "current_key_id ORDER BY MIN(space)) AS place "
+    "REPLACE(SUBSTRING_INDEX(name, '#', 1), '@@@', '') AS path, ROW_NUMBER() "
+    "OVER (PARTITION BY current_key_id ORDER BY MIN(space)) AS place "
     "FROM information_schema.innodb_tablespaces_encryption WHERE "
     "min_key_version>0 AND name LIKE '%/%' "
-    "AND name NOT RLIKE '/(FTS_|#)' GROUP BY id, path) samples WHERE place<=3 "
-    "ORDER BY place, id LIMIT 100";
+    "AND BINARY name NOT RLIKE '/(FTS_|#)' GROUP BY id, path) samples WHERE "
+    "place<=3 ORDER BY place, id LIMIT 100";
 
 /* Appends the key's number and the table's name for each, both with their NUL. */
 static bool list_samples(struct mysql_conn *conn, struct buf *samples)
 {
-    if (!mysql_conn_exec(conn,
-                         "SELECT plugin_status FROM information_schema.plugins "
-                         "WHERE plugin_name='file_key_management'"))
-        return false;
-    if (strcmp(mysql_conn_text(conn, "plugin_status"), "ACTIVE") != 0)
-        return true;
+    if (!mysql_conn_exec(conn, "DO @@file_key_management_filename"))
+        return mysql_conn_errno(conn) == UNKNOWN_VARIABLE;
     if (!mysql_conn_exec(conn, "%s", SAMPLES))
         return mysql_conn_errno(conn) == UNKNOWN_TABLE; /* it is a plugin too */
     for (bool more = *mysql_conn_text(conn, "id") != '\0'; more;
