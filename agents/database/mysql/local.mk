@@ -13,7 +13,8 @@ dist_agent_SCRIPTS += agents/database/mysql/scripts/hotwarm-backup-archive
 agent_PROGRAMS += hotwarm-binlog
 hotwarm_binlog_SOURCES = agents/database/mysql/copy/hotwarm_binlog.c \
 	agents/database/mysql/copy/gtid_ranges.c agents/database/mysql/copy/gtid_ranges.h \
-	agents/database/mysql/copy/log_reader.c agents/database/mysql/copy/log_reader.h
+	agents/database/mysql/copy/log_reader.c agents/database/mysql/copy/log_reader.h \
+	agents/database/mysql/copy/remote_tables.c agents/database/mysql/copy/remote_tables.h
 hotwarm_binlog_LDADD = libusage.a libpure.a
 agent_PROGRAMS += hotwarm-copy
 hotwarm_copy_SOURCES = agents/database/mysql/copy/hotwarm_copy.c

@@ -9,8 +9,9 @@
  *                           prints one log with the transactions beyond HAVE, up to the first one at or after UNTIL,
  *                           in microseconds. The file REACHED gets the times of the last one and of the next. Before a
  *                           statement that was logged with an error is printed, ERRORS gets a line with that number.
- *                           It leaves out the tables of HAVE's line "remote TABLES" (log_reader_maps), each until a statement
- *                           names it. If there were any, REACHED gets a second line with the rest
+ *                           It leaves out the tables of HAVE's line "remote LIST" (remote_tables.h). With those, REACHED
+ *                           gets a second line "PLAYED PAUSE SPARED". Unless PAUSE is "-", the output has ended early: to go on,
+ *                           add the line "played PLAYED" to HAVE
  *
  * The last two read lines "whole PATH" or "timed PATH". UNTIL does not apply to the former. The arguments with GTIDs are
  * files with a line "gtids TEXT". SERVER also has the lines that repository.h lists. log_reader.h explains DECRYPT.
@@ -22,6 +23,7 @@
 #include <unistd.h>
 
 #include "agents/database/mysql/copy/log_reader.h"
+#include "agents/database/mysql/copy/remote_tables.h"
 #include "lib/mem.h"
 #include "lib/usage.h"
 #include "lib/version.h"
@@ -385,14 +387,19 @@ static int meets(char **words)
 
 static uint64_t until_us, reached_us, next_us;
 static FILE *errors;
-static char *remote;
+static struct remote_tables remote;
+/* How many of the logs' transactions this call has passed, and an earlier one. */
+static uint64_t played, played_before;
 
 static bool print_event(struct log_reader *log, bool begins, bool timed)
 {
     static bool prints;
 
+    if (begins && remote.pause != NULL)
+        return false;
     if (begins)
-        prints = !gtid_ranges_covers(&job.have, &log->gtid);
+        prints = ++played > played_before &&
+                 !gtid_ranges_covers(&job.have, &log->gtid);
     if (prints && timed && log->time_us >= until_us) {
         next_us = log->time_us;
         return false;
@@ -400,9 +407,7 @@ static bool print_event(struct log_reader *log, bool begins, bool timed)
     reached_us = log->time_us;
     if (prints && log_reader_error(log) != 0)
         fprintf(errors, "%u\n", log_reader_error(log));
-    if (prints)
-        log_reader_drop_named(log, remote);
-    if (prints && !log_reader_maps(log, remote)) {
+    if (prints && remote_tables_admit(&remote, log)) {
         log_reader_hide_start(log);
         put_format(log, stdout);
         log_reader_put_split(log, STATEMENT_BYTES, stdout);
@@ -413,9 +418,13 @@ static bool print_event(struct log_reader *log, bool begins, bool timed)
 static int play(char **words)
 {
     job.have = read_gtids(words[0], "gtids");
-    remote = read_fact(words[0], "remote");
-    const bool skips = *remote != '\0';
+    remote.skipped = read_fact(words[0], "remote");
+    remote.spared = read_fact(words[0], "remote");
+    const bool skips = *remote.skipped != '\0';
+    char *before = read_fact(words[0], "played");
 
+    played_before = strtoull(before, NULL, 10);
+    free(before);
     until_us = strtoull(words[1], NULL, 10);
     errors = fopen(words[3], "we");
     if (errors == NULL)
@@ -429,7 +438,9 @@ static int play(char **words)
     if (reached == NULL ||
         fprintf(reached, "%" PRIu64 " %" PRIu64 "\n", reached_us, next_us) <
             0 ||
-        (skips && fprintf(reached, "remote %s\n", remote) < 0) ||
+        (skips && fprintf(reached, "%" PRIu64 " %s %s\n", played,
+                          remote.pause != NULL ? remote.pause : "-",
+                          remote.spared) < 0) ||
         fclose(reached) != 0)
         return fail("cannot write", words[2]);
     return DONE;

@@ -1,12 +1,10 @@
 #include "agents/database/mysql/copy/log_reader.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -20,8 +18,10 @@ enum {
     UUID_BYTES = 16,
     TAG_BYTES = 32,
     EVENT_BYTES = (1 << 30) + (1 << 20),
-    STANDALONE =
-        1 /* in those of MariaDB's GTID: one statement, without a commit */
+    /* The flags of MariaDB's GTID. */
+    STANDALONE = 1,
+    DDL = 32,
+    ENDS_XA = 128
 };
 
 enum {
@@ -98,11 +98,13 @@ static struct gtid_range mariadb_gtid(uint64_t domain, uint64_t server,
 static void take_mariadb(struct log_reader *log)
 {
     const struct buf *event = &log->event;
+    const uint64_t flags = number_at(event, BODY_AT + 12, 1);
 
     log->gtid = mariadb_gtid(number_at(event, BODY_AT + 8, 4),
                              number_at(event, SERVER_AT, 4),
                              number_at(event, BODY_AT, 8));
-    log->standalone = (number_at(event, BODY_AT + 12, 1) & STANDALONE) != 0;
+    log->standalone = (flags & STANDALONE) != 0;
+    log->is_ddl = (flags & (STANDALONE | DDL)) != 0 && (flags & ENDS_XA) == 0;
     log->time_us = number_at(event, 0, 4) * 1000000;
 }
 
@@ -275,29 +277,18 @@ unsigned log_reader_error(const struct log_reader *log)
 }
 
 /* body: id (6)  flags (2)  and for the database and the table: length (1)  name  0 */
-bool log_reader_maps(const struct log_reader *log, const char *tables)
+bool log_reader_mapped(const struct log_reader *log, struct buf *name)
 {
-    struct buf name = {0};
     size_t at = BODY_AT + 8;
 
-    if (*tables == '\0' || log->event.data[TYPE_AT] != TABLE_MAP)
+    if (log->event.data[TYPE_AT] != TABLE_MAP)
         return false;
     for (const char *end = ".;"; *end != '\0'; end++, at++) {
         for (size_t left = number_at(&log->event, at++, 1); left > 0; left--)
-            buf_printf(&name, "%02" PRIX64, number_at(&log->event, at++, 1));
-        buf_printf(&name, "%c", *end);
+            buf_printf(name, "%02" PRIX64, number_at(&log->event, at++, 1));
+        buf_printf(name, "%c", *end);
     }
-    const char *found = strstr(tables, buf_text(&name));
-
-    while (found != NULL && found != tables && found[-1] != ';')
-        found = strstr(found + 1, buf_text(&name));
-    buf_free(&name);
-    return found != NULL;
-}
-
-static bool is_in_word(unsigned char each)
-{
-    return each < 128 && (isalnum(each) || each == '_');
+    return true;
 }
 
 /* The format ends with the kind of the checksums (1), and room for one. */
@@ -307,52 +298,22 @@ static bool has_checksums(const struct log_reader *log)
            1;
 }
 
-/* A statement has its own character set. So only a name's first word is compared, and all characters beyond
- * ASCII count as alike. */
-static bool may_name(const unsigned char *text, size_t text_len,
-                     const char *hex)
-{
-    unsigned char word[256] = {0};
-    size_t len = 0;
-
-    while (len < sizeof word &&
-           sscanf(hex + 2 * len, "%2hhX", &word[len]) == 1 &&
-           is_in_word(word[len]))
-        len++;
-    for (size_t at = 0; at < text_len; at++) {
-        if (len == 0 && (word[0] < 128 ? text[at] == word[0] : text[at] >= 128))
-            return true;
-        /* A number before it may be the version in a comment. */
-        if (len > 0 && at + len <= text_len &&
-            (at == 0 || !is_in_word(text[at - 1]) || isdigit(text[at - 1])) &&
-            strncasecmp((const char *)text + at, (const char *)word, len) ==
-                0 &&
-            (at + len == text_len || !is_in_word(text[at + len])))
-            return true;
-    }
-    return false;
-}
-
-/* body: as above, then length of the status (2)  status  schema  0  text */
-void log_reader_drop_named(const struct log_reader *log, char *tables)
+/* body: as above, then length of the status (2)  [about the loaded file (13)]  status  schema  0  text */
+bool log_reader_statement(const struct log_reader *log, struct log_text *text)
 {
     const struct buf *event = &log->event;
-
-    if (event->data[TYPE_AT] == MARIADB_COMPRESSED_QUERY)
-        *tables = '\0';
-    if (*tables == '\0' || event->data[TYPE_AT] != QUERY)
-        return;
-    const size_t from = BODY_AT + 14 + number_at(event, BODY_AT + 8, 1) +
+    const unsigned type = event->data[TYPE_AT];
+    const size_t from = BODY_AT + (type == LOAD_QUERY ? 27U : 14U) +
+                        number_at(event, BODY_AT + 8, 1) +
                         number_at(event, BODY_AT + 11, 2),
                  to = event->len - (has_checksums(log) ? CHECKSUM_BYTES : 0);
 
-    for (char *end; from < to && (end = strchr(tables, ';')) != NULL;) {
-        if (may_name(event->data + from, to - from,
-                     tables + strcspn(tables, ".;") + 1))
-            memmove(tables, end + 1, strlen(end));
-        else
-            tables = end + 1;
-    }
+    *text = (struct log_text){};
+    if (type != QUERY && type != LOAD_QUERY)
+        return type == MARIADB_COMPRESSED_QUERY;
+    if (from < to)
+        *text = (struct log_text){event->data + from, to - from};
+    return from < to;
 }
 
 /* Written, updated and deleted rows in two versions; MySQL's partial updates; MariaDB's compressed rows. */

@@ -37,13 +37,15 @@ struct log_reader {
     uint64_t begins_at;
     bool
         is_whole; /* MariaDB: its last event has been read. MySQL removes a torn one */
+    bool standalone; /* MariaDB: it is one statement, without a commit */
+    bool is_ddl;     /* MariaDB: it has DDL, alone or beside rows */
 
     struct buf tables; /* the events that name those of the current statement */
     size_t row_bytes;
 
     FILE *file;
     pid_t decrypter;
-    bool standalone, in_transaction, is_torn;
+    bool in_transaction, is_torn;
 };
 
 /* Goes on at `offset` after the format. For an encrypted file, it runs the shell command `decrypt`, with the
@@ -56,13 +58,17 @@ enum log_event log_reader_next(struct log_reader *log);
 /* The error with which the current event's statement has failed after it had changed something, or 0. */
 unsigned log_reader_error(const struct log_reader *log);
 
-/* Whether the current event maps a table of this list, which has "DATABASE.TABLE;" for each, with both names in hex.
- * Without that event, a replica skips the table's rows. */
-bool log_reader_maps(const struct log_reader *log, const char *tables);
+/* Whether the current event maps a table. It then appends "DATABASE.TABLE;", with both names in hex. Without that
+ * event, a replica skips the table's rows. */
+bool log_reader_mapped(const struct log_reader *log, struct buf *name);
 
-/* Removes from that list each table that the current event's statement may name. Without such a statement,
- * a name cannot come to mean another table. */
-void log_reader_drop_named(const struct log_reader *log, char *tables);
+struct log_text {
+    const unsigned char *bytes; /* NULL: it is compressed */
+    size_t len;
+};
+
+/* Whether the current event is a statement. */
+bool log_reader_statement(const struct log_reader *log, struct log_text *text);
 
 /* Writes the current event of a transaction, and ends a statement whenever its rows have reached `bytes`. The rest
  * follows as another statement of the same transaction. */
