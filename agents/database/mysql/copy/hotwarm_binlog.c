@@ -11,7 +11,7 @@
  *                           statement that was logged with an error is printed, ERRORS gets a line with that number.
  *                           It leaves out the tables of HAVE's line "remote LIST" (remote_tables.h). With those, REACHED
  *                           gets a second line "PLAYED PAUSE SPARED". Unless PAUSE is "-", the output has ended early: to go on,
- *                           add the line "played PLAYED" to HAVE
+ *                           add the line "played PLAYED" to HAVE. The output must then be a file. A TRUNCATE is alone in it
  *
  * The last two read lines "whole PATH" or "timed PATH". UNTIL does not apply to the former. The arguments with GTIDs are
  * files with a line "gtids TEXT". SERVER also has the lines that repository.h lists. log_reader.h explains DECRYPT.
@@ -391,11 +391,21 @@ static struct remote_tables remote;
 /* How many of the logs' transactions this call has passed, and an earlier one. */
 static uint64_t played, played_before;
 
+/* The server's filter skips a TRUNCATE. It must see no other statement, which may also write to a local table. */
+static void leave_for_next_call(off_t begins_at)
+{
+    if (fflush(stdout) != 0 || ftruncate(STDOUT_FILENO, begins_at) != 0)
+        exit(fail("cannot write", "the output"));
+    remote.pause = REMOTE_DEFINES;
+    played--;
+}
+
 static bool print_event(struct log_reader *log, bool begins, bool timed)
 {
     static bool prints;
+    static off_t begins_at;
 
-    if (begins && remote.pause != NULL)
+    if (begins && remote.pause != REMOTE_NO_PAUSE)
         return false;
     if (begins)
         prints = ++played > played_before &&
@@ -405,6 +415,8 @@ static bool print_event(struct log_reader *log, bool begins, bool timed)
         return false;
     }
     reached_us = log->time_us;
+    if (prints && begins && *remote.skipped != '\0')
+        begins_at = ftello(stdout);
     if (prints && log_reader_error(log) != 0)
         fprintf(errors, "%u\n", log_reader_error(log));
     if (prints && remote_tables_admit(&remote, log)) {
@@ -412,11 +424,20 @@ static bool print_event(struct log_reader *log, bool begins, bool timed)
         put_format(log, stdout);
         log_reader_put_split(log, STATEMENT_BYTES, stdout);
     }
-    return true;
+    if (remote.pause != REMOTE_TRUNCATES ||
+        begins_at == (off_t)strlen(LOG_READER_MAGIC))
+        return true;
+    leave_for_next_call(begins_at);
+    return false;
 }
 
 static int play(char **words)
 {
+    static const char *const pauses[] = {[REMOTE_NO_PAUSE] = "-",
+                                         [REMOTE_DEFINES] = "defines",
+                                         [REMOTE_TRUNCATES] = "truncates",
+                                         [REMOTE_WRITES] = "writes"};
+
     job.have = read_gtids(words[0], "gtids");
     remote.skipped = read_fact(words[0], "remote");
     remote.spared = read_fact(words[0], "remote");
@@ -439,8 +460,7 @@ static int play(char **words)
         fprintf(reached, "%" PRIu64 " %" PRIu64 "\n", reached_us, next_us) <
             0 ||
         (skips && fprintf(reached, "%" PRIu64 " %s %s\n", played,
-                          remote.pause != NULL ? remote.pause : "-",
-                          remote.spared) < 0) ||
+                          pauses[remote.pause], remote.spared) < 0) ||
         fclose(reached) != 0)
         return fail("cannot write", words[2]);
     return DONE;

@@ -9,28 +9,38 @@ static bool is_in_word(unsigned char each)
     return each < 128 && (isalnum(each) || each == '_');
 }
 
+static bool has_word(const struct log_text *statement, const char *word)
+{
+    const unsigned char *text = statement->bytes;
+    const size_t len = strlen(word);
+
+    for (size_t at = 0; at + len <= statement->len; at++) {
+        /* A number before it may be the version in a comment. */
+        if ((at == 0 || !is_in_word(text[at - 1]) || isdigit(text[at - 1])) &&
+            strncasecmp((const char *)text + at, word, len) == 0 &&
+            (at + len == statement->len || !is_in_word(text[at + len])))
+            return true;
+    }
+    return false;
+}
+
 /* A statement has its own character set. So only a name's first word is compared, and all characters beyond
  * ASCII count as alike. */
 static bool may_name(const struct log_text *statement, const char *hex)
 {
-    const unsigned char *text = statement->bytes;
-    const size_t text_len = statement->len;
-    unsigned char word[256] = {0};
-    size_t len = 0;
+    char word[256] = {0};
+    unsigned char next = 0;
 
-    while (len < sizeof word &&
-           sscanf(hex + 2 * len, "%2hhX", &word[len]) == 1 &&
-           is_in_word(word[len]))
-        len++;
-    for (size_t at = 0; at < text_len; at++) {
-        if (len == 0 && (word[0] < 128 ? text[at] == word[0] : text[at] >= 128))
-            return true;
-        /* A number before it may be the version in a comment. */
-        if (len > 0 && at + len <= text_len &&
-            (at == 0 || !is_in_word(text[at - 1]) || isdigit(text[at - 1])) &&
-            strncasecmp((const char *)text + at, (const char *)word, len) ==
-                0 &&
-            (at + len == text_len || !is_in_word(text[at + len])))
+    for (size_t len = 0;
+         len + 1 < sizeof word && sscanf(hex + 2 * len, "%2hhX", &next) == 1 &&
+         is_in_word(next);
+         len++)
+        word[len] = (char)next;
+    if (*word != '\0')
+        return has_word(statement, word);
+    for (size_t at = 0; at < statement->len; at++) {
+        if (next < 128 ? statement->bytes[at] == next
+                       : statement->bytes[at] >= 128)
             return true;
     }
     return false;
@@ -87,22 +97,23 @@ static bool begins_with(struct log_text text, const char *verb)
     return false;
 }
 
-static const char WRITES[] = "writes";
-
 /* ALTER TABLE may copy rows into another engine. */
-static const char *effect_of(const struct log_reader *log,
-                             const struct log_text *statement)
+static enum remote_pause effect_of(const struct log_reader *log,
+                                   const struct log_text *statement)
 {
     static const char *const definers[] = {
         "CREATE", "DROP", "RENAME", "GRANT", "REVOKE", "ANALYZE", "FLUSH"};
 
-    if (!log->standalone)
-        return WRITES;
+    if (!log->standalone ||
+        (begins_with(*statement, "CREATE") && has_word(statement, "TABLE") &&
+         (has_word(statement, "SELECT") || has_word(statement, "VALUES"))))
+        return REMOTE_WRITES;
     for (size_t i = 0; i < sizeof definers / sizeof definers[0]; i++) {
         if (begins_with(*statement, definers[i]))
-            return "defines";
+            return REMOTE_DEFINES;
     }
-    return begins_with(*statement, "TRUNCATE") ? "truncates" : WRITES;
+    return begins_with(*statement, "TRUNCATE") ? REMOTE_TRUNCATES
+                                               : REMOTE_WRITES;
 }
 
 static bool is_listed(const char *list, const char *name)
@@ -123,9 +134,9 @@ bool remote_tables_admit(struct remote_tables *tables,
     if (*tables->skipped == '\0')
         return true;
     if (log_reader_statement(log, &statement)) {
-        const char *effect = effect_of(log, &statement);
+        const enum remote_pause effect = effect_of(log, &statement);
 
-        if (effect == WRITES)
+        if (effect == REMOTE_WRITES)
             drop_named(&statement, tables->spared);
         if (log->is_ddl && drop_named(&statement, tables->skipped))
             tables->pause = effect;

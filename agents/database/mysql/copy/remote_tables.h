@@ -15,12 +15,18 @@
 
 #include "agents/database/mysql/copy/log_reader.h"
 
+/* What the transaction may do to such a table, after which the replay has to pause. */
+enum remote_pause {
+    REMOTE_NO_PAUSE,
+    REMOTE_DEFINES,
+    REMOTE_TRUNCATES,
+    REMOTE_WRITES
+};
+
 struct remote_tables {
     char *skipped; /* the list of those whose rows are left out */
     char *spared;  /* of those to which no statement may have written */
-    /* NULL, or what the transaction does after which the replay has to pause: it "defines" tables,
-     * "truncates" one, or also "writes" rows. */
-    const char *pause;
+    enum remote_pause pause;
 };
 
 /* Call it for each event of the transactions to be replayed. False: leave that event out. */
