@@ -5,8 +5,9 @@
 
 #include "tools/facts/lines.h"
 #include "tools/output/report.h"
+#include "tools/rules.h"
 
-#define FAILED_TABLES "failed_tables="
+#define FAILED(check) RULES_FORMAT("failed_%s=", check)
 #define PASSED(node)                                                           \
     record_store_key((char[GROUP_KEY_BYTES]){0}, "config-%s", "passed", node)
 
@@ -15,10 +16,12 @@ static const struct {
     bool
         of_primary; /* a standby passes it without a try, and may become the primary */
     bool only_noted; /* it is no fault, and no node reports it as "ok" */
+    bool counts;     /* a failure begins with the number of faulty objects */
 } checks[] = {
     {.name = "client", .failure = "a new client is refused"},
     {.name = "standby", .failure = "a standby cannot connect"},
-    {.name = "tables", .failure = "tables cannot be opened"},
+    {.name = "databases", .failure = "databases refuse logins", .counts = true},
+    {.name = "tables", .failure = "tables cannot be opened", .counts = true},
     {.name = "slow_tables",
      .failure = "not all tables were tried",
      .only_noted = true},
@@ -55,21 +58,21 @@ static bool all_pass(const struct order *order, const char *check)
     return true;
 }
 
-static unsigned long failed_tables(const struct order_answer *answer)
+static unsigned long count_failed(const struct order_answer *answer,
+                                  const char *check)
 {
-    return strtoul(tree_get_text(answer->values, "tables"), NULL, 10);
+    return strtoul(tree_get_text(answer->values, check), NULL, 10);
 }
 
-/* A table that was damaged before must not hide what the change does to the others. */
-static bool fails_more_tables(const char *passed,
-                              const struct order_answer *answer)
+/* An object that was damaged before must not hide what the change does to the others. */
+static bool fails_more(const char *passed, const struct order_answer *answer,
+                       const char *check)
 {
-    const char *before = strstr(passed, FAILED_TABLES);
-    const unsigned long now = failed_tables(answer);
+    const char *before = strstr(passed, FAILED(check));
+    const unsigned long now = count_failed(answer, check);
 
     return before != NULL &&
-           (now == 0 ||
-            now > strtoul(before + strlen(FAILED_TABLES), NULL, 10));
+           (now == 0 || now > strtoul(strchr(before, '=') + 1, NULL, 10));
 }
 
 void config_login_prepare(struct order *order, const char *nodes,
@@ -84,9 +87,10 @@ void config_login_prepare(struct order *order, const char *nodes,
             if (tree_is(answer->values, checks[at].name, "ok") &&
                 (!checks[at].of_primary || all_pass(order, checks[at].name)))
                 buf_printf(&passed, "%s ", checks[at].name);
+            if (checks[at].counts && count_failed(answer, checks[at].name) > 0)
+                buf_printf(&passed, "%s%lu ", FAILED(checks[at].name),
+                           count_failed(answer, checks[at].name));
         }
-        if (failed_tables(answer) > 0)
-            buf_printf(&passed, FAILED_TABLES "%lu ", failed_tables(answer));
         tree_string(order->notes, PASSED(answer->node), buf_text(&passed));
         buf_free(&passed);
     }
@@ -110,8 +114,7 @@ static int judge(const struct order *order, const struct order_answer *answer,
         if (*why == '\0' || strcmp(why, "ok") == 0)
             continue;
         if (lines_has_word(passed, checks[at].name) ||
-            (strcmp(checks[at].name, "tables") == 0 &&
-             fails_more_tables(passed, answer)))
+            fails_more(passed, answer, checks[at].name))
             return report_failure(COMMAND_FAILED, "%s: %s: %s", answer->node,
                                   checks[at].failure, why);
         if (result != NULL)

@@ -7,6 +7,7 @@
 #include "agents/database/order/config_certificate.h"
 #include "agents/database/pgsql/commands/effects.h"
 #include "agents/database/pgsql/commands/effects_rules.h"
+#include "agents/database/pgsql/report/check_databases.h"
 #include "agents/database/pgsql/server/param.h"
 #include "agents/database/pgsql/server/pgbouncer.h"
 #include "agents/database/pgsql/server/standby_settings.h"
@@ -363,7 +364,7 @@ static void log_in(void *context, const char *const *words)
     const struct pgsql_session *session = context;
     const char *self = session->database->self, *refuses = NULL;
     char why[PGSQL_CONN_WHY_BYTES], own[PGSQL_SESSION_CONNINFO_BYTES];
-    struct buf plain = {0};
+    struct buf plain = {0}, refusal = {0};
 
     await_rules(session);
     struct pgsql_libpq *conn = pgsql_session_connect_to(
@@ -386,6 +387,10 @@ static void log_in(void *context, const char *const *words)
                                         : "");
     pgsql_libpq_close(conn);
     buf_free(&plain);
+    pgsql_check_databases_admit(session, ocf_now_ms() + CONFIG_LOGIN_MS,
+                                &refusal);
+    config_task_report("databases", buf_text(&refusal));
+    buf_free(&refusal);
     if (!names_any(words, "archive_@(mode|command|library)?(=*)") ||
         !PGSQL_CONN_HOLDS(session->conn, ARCHIVES))
         return;

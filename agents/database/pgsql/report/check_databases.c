@@ -171,6 +171,20 @@ static bool is_to_blame(const struct pgsql_session *session,
     return is_open;
 }
 
+/*
+ * A refused login makes the cluster move the primary. So it counts only if a
+ * second login is refused too.
+ */
+static struct pgsql_conn *enter(const struct pgsql_session *session,
+                                const struct visit *visit, bool *refused,
+                                char why[PGSQL_CONN_WHY_BYTES])
+{
+    struct pgsql_conn *conn = log_in(session, visit->name, refused, why);
+
+    *refused = conn == NULL && *refused && is_to_blame(session, visit);
+    return *refused ? log_in(session, visit->name, refused, why) : conn;
+}
+
 static void report_refusal(struct tour *tour, const struct visit *visit,
                            const char *why)
 {
@@ -233,14 +247,7 @@ static void pay_visit(struct tour *tour, const struct visit *visit)
         examine(tour, visit, tour->session->conn);
         return;
     }
-    conn = log_in(tour->session, visit->name, &refused, why);
-    /*
-     * A refused login makes the cluster move the primary. So the agent reports
-     * it only if a second login is refused too.
-     */
-    refused = conn == NULL && refused && is_to_blame(tour->session, visit);
-    if (refused)
-        conn = log_in(tour->session, visit->name, &refused, why);
+    conn = enter(tour->session, visit, &refused, why);
     if (conn != NULL)
         examine(tour, visit, conn);
     else if (refused)
@@ -277,4 +284,35 @@ void pgsql_check_databases(struct pgsql_session *session,
                  "%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",%" PRIu64,
                  tour.last, tour.faulty[LOGIN], tour.faulty[LIBRARIES],
                  tour.faulty[COLLATIONS], tour.faulty[UNLOGGED]);
+}
+
+/* The query's result stays readable, because is_to_blame has its own connection. */
+void pgsql_check_databases_admit(const struct pgsql_session *session,
+                                 uint64_t until_ms, struct buf *refusal)
+{
+    struct pgsql_conn *list = session->conn;
+    char why[PGSQL_CONN_WHY_BYTES];
+    struct buf example = {0};
+    size_t count = 0;
+
+    for (bool more =
+             pgsql_conn_query(list, "SELECT oid, datname " OPEN_DATABASES
+                                    " AND NOT " IS_LOCKED " ORDER BY oid") &&
+             pgsql_conn_number(list, "oid") != 0;
+         more && ocf_now_ms() < until_ms; more = pgsql_conn_next(list)) {
+        struct visit visit = {.oid = pgsql_conn_number(list, "oid")};
+
+        snprintf(visit.name, sizeof visit.name, "%s",
+                 pgsql_conn_text(list, "datname"));
+        bool refused;
+        struct pgsql_conn *conn = enter(session, &visit, &refused, why);
+
+        if (conn == NULL && refused && count++ == 0)
+            buf_printf(&example, "%s: %s", visit.name, why);
+        pgsql_conn_close(conn);
+    }
+    if (count > 0)
+        buf_printf(refusal, "%zu in all, such as %s", count,
+                   buf_text(&example));
+    buf_free(&example);
 }
