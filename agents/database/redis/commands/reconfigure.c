@@ -77,6 +77,11 @@ static const char *find_refusal(const char *name, const char *value)
 {
     if (config_task_matches("@(dir|dbfilename|append@(dir|file)name)", name))
         return "is not allowed, because the existing data depend on it";
+    /* CONFIG GET knows none of them, and a reset would remove all their lines. */
+    if (config_task_matches("@(user|include|loadmodule|rename-command)", name))
+        return "has a line for each item, and this command does not change "
+               "those: edit them on every node, and restart the servers (see "
+               "Configuration in docs/servers/redis.md)";
     if (value == NULL)
         return "";
     if (strcmp(name, "min-replicas-max-lag") == 0 && atoi(value) == 0)
