@@ -8,9 +8,9 @@
 #include "agents/database/pgsql/commands/effects.h"
 #include "agents/database/pgsql/server/param.h"
 
-/* Takes the path. A line with quotes before its options, a continuation or an inclusion is `vague`. Without TLS,
- * hostssl matches nobody. A `masked` address has its netmask in the next column. inet refuses
- * one with fewer than four numbers, which the server accepts. */
+/* Takes the path. A rule with quotes before its options, or an inclusion, is `vague`. encode() doubles the
+ * backslash of a continued line. Without TLS, hostssl matches nobody. A `masked` address has its netmask in
+ * the next column. inet refuses one with fewer than four numbers, which the server accepts. */
 #define RULES                                                                  \
     "WITH rule AS (SELECT n, f[1] AS type, string_to_array(f[2], ',') AS "     \
     "dbs, string_to_array(f[3], ',') AS users, f[4] AS address, CASE WHEN "    \
@@ -22,13 +22,14 @@
     "net, method, method = 'reject' AND NOT vague AS rejects, "                \
     "f[1] = 'hostssl' AND array_to_string(f[5:], ' ') ~ '(^| )(cert( "         \
     "|$)|clientcert=)' AS certifies, f, vague FROM "                           \
-    "regexp_split_to_table(encode(pg_read_binary_file(%s), 'escape'), '\\n') " \
+    "regexp_split_to_table(regexp_replace(encode(pg_read_binary_file(%s), "    \
+    "'escape'), '\\\\\\\\\\r*\\n', '', 'g'), '\\n') "                          \
     "WITH ORDINALITY t (line, n), btrim(regexp_replace(line, '#.*', ''), "     \
     "E' \\t\\r') bare, regexp_split_to_array(bare, '\\s+') f, "                \
     "textregexeq(f[4] || ' ' || f[5], '^[0-9a-fA-F:.]+ [0-9a-fA-F]*[:.]') "    \
     "masked, "                                                                 \
     "lower(f[4 + (f[1] <> 'local')::int + (masked IS TRUE)::int]) method, "    \
-    "textregexeq(regexp_replace(bare, '\\s[a-z_]+=.*[^\\\\]$', ''), "          \
+    "textregexeq(regexp_replace(bare, '\\s[a-z_]+=.*', ''), "                  \
     "'[\"\\\\]|,\\s|^include') vague WHERE (bare ~ "                           \
     "'^(host|local|include)' OR "                                              \
     "vague) AND (f[1] <> 'hostssl' OR current_setting('ssl')::bool)) "
@@ -62,23 +63,28 @@
     "options FROM rule WHERE CASE WHEN " FAILS " THEN " MATCHES                \
     " ELSE " MAY_MATCH " END ORDER BY n LIMIT 1) verdict"
 
+/* A word that stays the same if only the rule's method changes. */
+#define HASH                                                                   \
+    "left(encode(sha256(textsend(CASE WHEN vague THEN f ELSE f[:4] "           \
+    "END::text)), 'hex'), 12)"
+
 /* The client `c`, and after a tab a word for each rule that may be the one that admits it: a hash, or "sure"
  * for the rule that certainly matches. NULL if there is none. */
 #define ENTRANCES                                                              \
     "(SELECT client || E'\\t' || string_agg(CASE WHEN " MATCHES                \
-    " THEN 'sure' ELSE "                                                       \
-    "left(encode(sha256(textsend(CASE WHEN vague THEN f ELSE f[:4] "           \
-    "END::text)), 'hex'), 12) END, ' ') FROM rule WHERE " MAY_MATCH            \
+    " THEN 'sure' ELSE " HASH " END, ' ') FROM rule WHERE " MAY_MATCH          \
     " AND NOT " FAILS                                                          \
     " AND n <= coalesce((SELECT min(n) FROM rule WHERE " MATCHES "), n))"
 
-/* A hash of each rule that may refuse the client `c` before another one admits it. */
+/* A row for each rule that may refuse the client `c` before another one certainly matches: a hash of it, and
+ * those of the earlier rules that may admit the client. */
 #define BARRIERS                                                               \
-    "(SELECT encode(sha256(textsend(f::text)), 'hex') FROM rule "              \
-    "WHERE " MAY_MATCH " AND (" FAILS                                          \
-    " OR vague AND ('reject' = ANY (f) OR type ~ '^include' OR "               \
-    "right(f[cardinality(f)], 1) = chr(92))) AND "                             \
-    "n < ALL (SELECT n FROM rule WHERE " MATCHES ")) b (barrier)"
+    "(SELECT words FROM (SELECT bars, concat_ws(' ', encode(sha256(textsend("  \
+    "f::text)), 'hex'), string_agg(" HASH ", ' ') FILTER (WHERE NOT bars) "    \
+    "OVER (ORDER BY n)) AS words FROM rule, LATERAL (SELECT " FAILS            \
+    " OR vague AND ('reject' = ANY (f) OR type ~ '^include')) r (bars) "       \
+    "WHERE " MAY_MATCH " AND n < ALL (SELECT n FROM rule WHERE " MATCHES       \
+    ")) doubtful WHERE bars) b (barrier)"
 
 /* The role `r` and its groups, as a rule names them. pg_has_role() would count a superuser into each. */
 #define GROUPS                                                                 \
@@ -140,7 +146,19 @@ static const char *find_line(const struct argv *lines, const char *start,
     return NULL;
 }
 
-/* Each line of the lists has a client, and a hash after a tab. Names the clients of the new lines. */
+static bool has_all_words(const char *text, const char *words)
+{
+    char word[16];
+
+    for (int len; sscanf(words, "%15s%n", word, &len) == 1; words += len) {
+        if (strstr(text, word) == NULL)
+            return false;
+    }
+    return true;
+}
+
+/* Each line of the lists has a client, a hash after a tab, and perhaps further words. Names the clients of
+ * the lines that are new, or have lost a word. */
 static void name_new(const struct argv *present, const char *wanted,
                      const char *risk)
 {
@@ -151,9 +169,11 @@ static void name_new(const struct argv *present, const char *wanted,
     config_file_split(wanted, &clients);
     for (size_t i = 0; i < clients.count; i++) {
         const char *line = clients.words[i];
-        const size_t len = strcspn(line, "\t");
+        const size_t len = strcspn(line, "\t"),
+                     key = len + strcspn(line + len, " ");
+        const char *before = find_line(present, line, key);
 
-        if (find_line(present, line, strlen(line) + 1) != NULL ||
+        if ((before != NULL && has_all_words(line + key, before)) ||
             strncmp(line, last, len + 1) == 0)
             continue;
         buf_printf(&list, "%s%.*s", list.len > 0 ? ", " : "", (int)len, line);
@@ -164,17 +184,6 @@ static void name_new(const struct argv *present, const char *wanted,
                buf_text(&list));
     argv_free(&clients);
     buf_free(&list);
-}
-
-static bool has_all_words(const char *text, const char *words)
-{
-    char word[16];
-
-    for (int len; sscanf(words, "%15s%n", word, &len) == 1; words += len) {
-        if (strstr(text, word) == NULL)
-            return false;
-    }
-    return true;
 }
 
 /* Takes the lines of ENTRANCES. A client without a new line is refused, or has gone. */
@@ -294,8 +303,8 @@ static int check_clients(const struct pgsql_session *session, const char *path,
                  "would have to log in by another method or with other "
                  "options, which this command cannot try");
         name_new(&barriers, pgsql_conn_text(conn, "barriers"),
-                 "would be refused if a new rule matches them, which this "
-                 "command cannot tell");
+                 "would be refused if a rule matches them that is new, or "
+                 "now comes first, which this command cannot tell");
         name_doubtful(&entrances, pgsql_conn_text(conn, "entrances"));
     }
     argv_free(&external);
