@@ -118,11 +118,21 @@ const char *backup_choose_worker(struct backup *backup)
     return node;
 }
 
-int backup_run(struct backup *backup, const char *mode)
+/* Redis has no archive that would supply the writes which a standby still lacks. */
+int backup_run(struct backup *backup, const char *node, const char *mode)
 {
+    char offset[32] = "";
+
     backup->order.timeout_s = BACKUP_LONG_S;
-    return BACKUP_TASK(backup, backup_choose_worker(backup), "backup-run",
-                       mode);
+    if (tree_is(backup->order.resource, "agent", "redis")) {
+        const int code = BACKUP_TASK(backup, backup->primary, "backup-offset");
+
+        if (code != COMMAND_GOOD)
+            return code;
+        snprintf(offset, sizeof offset, "%s", backup_answer(backup, "offset"));
+    }
+    return BACKUP_TASK(backup, node, "backup-run", mode,
+                       *offset != '\0' ? offset : NULL);
 }
 
 char *backup_repository(const struct backup *backup)

@@ -69,8 +69,8 @@ int backup_await_primary(struct backup *backup);
  * until the next call. */
 const char *backup_choose_worker(struct backup *backup);
 
-/* Has that node take a backup: `mode` is that of the task backup-run. */
-int backup_run(struct backup *backup, const char *mode);
+/* Has `node` take a backup, from which all earlier writes can be restored: `mode` is that of the task backup-run. */
+int backup_run(struct backup *backup, const char *node, const char *mode);
 
 /* Without pgBackRest: the repository that --repository, --stanza and the parameter name together. The caller frees it. */
 char *backup_repository(const struct backup *backup);

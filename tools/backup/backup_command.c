@@ -101,7 +101,7 @@ static int run(struct backup *backup)
         !confirm_on_terminal(order->call, order->name))
         return COMMAND_UNSAFE;
     if (!checks)
-        code = BACKUP_TASK(backup, node, "backup-run", full ? "full" : "auto");
+        code = backup_run(backup, node, full ? "full" : "auto");
     backup_take(backup, "label");
     if (tree_has(backup->result, "label"))
         tree_text(backup->result, "summary", "%s has taken the backup %s.",

@@ -476,7 +476,8 @@ static int replace(struct backup *backup, const char *node, bool swapped)
     tree_string(order->parameters, place,
                 cluster_parameter(order->resource, place));
     /* A full one would expire the backups that a second try needs. */
-    if (!is_set_up || backup_run(backup, "diff") != COMMAND_GOOD)
+    if (!is_set_up || backup_run(backup, backup_choose_worker(backup),
+                                 "diff") != COMMAND_GOOD)
         tree_text(backup->result, "command", "hotwarm backup %s %s%s%s%s%s",
                   order->name, is_elsewhere(backup) ? "setup" : "run",
                   repository != NULL ? " --repository " : "",

@@ -259,7 +259,8 @@ static int apply(struct backup *backup, const struct plan *plan)
         code = set_parameters(order, plan->changes);
     if (code != COMMAND_GOOD)
         return code;
-    if (backup_await_primary(backup) || backup_run(backup, "first"))
+    if (backup_await_primary(backup) ||
+        backup_run(backup, backup_choose_worker(backup), "first"))
         return COMMAND_FAILED;
     backup_take(backup, "label");
     await_report(order);

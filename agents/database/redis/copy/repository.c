@@ -8,7 +8,7 @@
 #include "agents/database/redis/server/paths.h"
 #include "agents/database/runtime/run_dir.h"
 
-/* A copy gets each `option`. The encodings decide how much memory it needs. A `limit` would make it evict keys. */
+/* A copy gets each `option`. The encodings decide how much memory it needs, and MIGRATE may need TLS. A `limit` would make it evict keys. */
 static void add_option(void *context, const char *name, const char *rest)
 {
     struct backup_call *call = context;
@@ -16,6 +16,7 @@ static void add_option(void *context, const char *name, const char *rest)
     const bool limits = fnmatch("maxmemory?(-policy)", name, flags) == 0;
 
     if (limits || fnmatch("@(loadmodule|databases|proto-max-bulk-len|"
+                          "tls-!(port|replication|cluster)|"
                           "@(hash|list|set|zset)-max-*|list-compress-depth)",
                           name, flags) == 0)
         buf_printf(&call->facts, "%s %s %.*s\n", limits ? "limit" : "option",
@@ -40,6 +41,7 @@ static void add_facts(struct backup_call *call, void *context)
                     ? ""
                     : agent.password);
     backup_fact(call, "answers", redis->conn != NULL ? "1" : "0");
+    backup_fact(call, "port", config->values[REDIS_SET_PORT]);
     backup_fact(call, "dbfilename", config->values[REDIS_SET_DBFILENAME]);
     backup_fact(call, "appendfilename",
                 config->values[REDIS_SET_APPENDFILENAME]);
