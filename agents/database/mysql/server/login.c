@@ -36,6 +36,9 @@ enum {
     TLS_REQUIRED = 3159
 };
 
+/* In the run directory: the server was started with a thread pool. */
+static const char POOLED[] = "pooled";
+
 static const char OPTIONS_HEAD[] =
     "[mariabackup]\nuser=" MYSQL_LOGIN_USER "\npassword=";
 
@@ -217,6 +220,16 @@ static const char REBUILD_VERSIONED[] =
     "character_set_client=DEFAULT, collation_connection=DEFAULT, "
     "check_constraint_checks=DEFAULT;\n";
 
+static int note_pool(const struct ocf *ocf)
+{
+    char value[MYSQL_PATH_BYTES];
+    const bool pooled = mysql_paths_option(ocf, "thread_handling", value) &&
+                        strncasecmp(value, "pool", 4) == 0;
+
+    return pooled ? mysql_paths_write(ocf, MYSQL_IN_RUN, POOLED, "")
+                  : mysql_paths_remove(ocf, MYSQL_IN_RUN, POOLED);
+}
+
 int mysql_login_prepare(const struct ocf *ocf)
 {
     const bool mysql = mysql_paths_has(ocf, MYSQL_IN_DATA, "mysql.ibd");
@@ -241,7 +254,7 @@ int mysql_login_prepare(const struct ocf *ocf)
                          "SESSION sql_log_off=0;\n");
     if (!mysql && mysql_paths_has_tables_before(ocf, "MariaDB 11.5"))
         buf_printf(&sql, "%s", REBUILD_VERSIONED);
-    ok = ok && append_configured(ocf, &sql) &&
+    ok = ok && append_configured(ocf, &sql) && note_pool(ocf) == 0 &&
          mysql_paths_share(ocf, MYSQL_LOGIN_INIT, buf_text(&sql)) == 0;
     buf_free(&sql);
     return ok ? 0 : 1;
@@ -404,7 +417,9 @@ struct mysql_conn *mysql_login_open(const struct ocf *ocf, uint64_t deadline_ms,
     bool restore = !read_password(ocf, password);
 
     *failure = (struct mysql_conn_failure){.refusal = 0};
-    if (!restore) {
+    if (!restore && mysql_paths_has(ocf, MYSQL_IN_RUN, POOLED))
+        conn = open_reserved_port(ocf, target);
+    if (!restore && conn == NULL) {
         conn = mysql_conn_open(&target, failure);
         restore = conn == NULL && failure->refusal != 0 &&
                   failure->refusal != TOO_MANY_CONNECTIONS;

@@ -11,6 +11,9 @@
  *      test_user             if the account was dropped, or an earlier version of the
  *                            agent started the server. The account is then re-created
  *
+ *   With a thread pool, the reserved port comes first: on the socket, each statement would wait behind
+ *   those of the clients.
+ *
  * INVARIANTS (tests/ocf/run-mysql-rules)
  *   The agent's connection does not write to the binary log, and its lock waits are short.
  */

@@ -69,6 +69,7 @@
  *   log-size         error_log       where the error log ended; renewed by a start
  *   login.cnf        login           the agent's account, also for mariabackup
  *   init.sql, port   login           the --init-file; the reserved port; renewed by a start
+ *   pooled           login           the server has a thread pool; renewed by a start
  *   listeners        listeners       the server's other ports; renewed by a start
  *   logs             pulse           a path in each directory with a log; renewed by a start
  *   replicas         pulse           the ports of their connections; renewed by the primary's monitor
