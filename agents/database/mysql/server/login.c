@@ -33,10 +33,12 @@ enum {
     FIRST_CONFINED_PORT = 63132,
     CONFINED_PORTS = 33,
     TOO_MANY_CONNECTIONS = 1040,
+    ACCESS_DENIED =
+        1045, /* also what MariaDB 10.11 answers if it requires TLS */
     TLS_REQUIRED = 3159
 };
 
-/* In the run directory: the server was started with a thread pool. */
+/* In the run directory: the server was started with a thread pool. It has "tls" if the server requires that. */
 static const char POOLED[] = "pooled";
 
 static const char OPTIONS_HEAD[] =
@@ -226,8 +228,14 @@ static int note_pool(const struct ocf *ocf)
     const bool pooled = mysql_paths_option(ocf, "thread_handling", value) &&
                         strncasecmp(value, "pool", 4) == 0;
 
-    return pooled ? mysql_paths_write(ocf, MYSQL_IN_RUN, POOLED, "")
-                  : mysql_paths_remove(ocf, MYSQL_IN_RUN, POOLED);
+    if (!pooled)
+        return mysql_paths_remove(ocf, MYSQL_IN_RUN, POOLED);
+    const bool secure =
+        mysql_paths_option(ocf, "require_secure_transport", value) &&
+        strcmp(value, "0") != 0 && strcasecmp(value, "OFF") != 0 &&
+        strcasecmp(value, "FALSE") != 0;
+
+    return mysql_paths_write(ocf, MYSQL_IN_RUN, POOLED, secure ? "tls" : "");
 }
 
 int mysql_login_prepare(const struct ocf *ocf)
@@ -283,10 +291,24 @@ static struct mysql_conn *open_reserved_port(const struct ocf *ocf,
                   : strcmp(host, "::") == 0 ? "::1"
                                             : host;
     conn = mysql_conn_open(&target, &failure);
+    if (conn != NULL || target.tls ||
+        (failure.refusal != TLS_REQUIRED && failure.refusal != ACCESS_DENIED))
+        return conn;
     target.tls = true;
-    return conn == NULL && failure.refusal == TLS_REQUIRED
-               ? mysql_conn_open(&target, &failure)
-               : conn;
+    return mysql_conn_open(&target, &failure);
+}
+
+/* NULL also without a thread pool. The server would log each attempt that lacks the TLS which it requires. */
+static struct mysql_conn *open_past_pool(const struct ocf *ocf,
+                                         struct mysql_conn_target target)
+{
+    char needs[8];
+
+    if (!mysql_paths_has(ocf, MYSQL_IN_RUN, POOLED))
+        return NULL;
+    mysql_paths_read(ocf, MYSQL_IN_RUN, POOLED, needs, sizeof needs);
+    target.tls = *needs != '\0';
+    return open_reserved_port(ocf, target);
 }
 
 static struct mysql_conn_target own_target(const struct ocf *ocf,
@@ -380,28 +402,31 @@ static void restore_account(const struct ocf *ocf, struct mysql_conn *conn)
     mysql_dialect_exec(conn, mysql_dialect_of(conn)->lock);
 }
 
-static struct mysql_conn *open_socket(const struct ocf *ocf,
-                                      uint64_t deadline_ms)
+static struct mysql_conn *open_plainly(const struct ocf *ocf, bool past_pool,
+                                       uint64_t deadline_ms)
 {
     char password[PASSWORD_BYTES] = "";
     const struct mysql_conn_target target =
         own_target(ocf, password, deadline_ms);
     struct mysql_conn_failure failure;
 
-    return read_password(ocf, password) ? mysql_conn_open(&target, &failure)
-                                        : NULL;
+    if (!read_password(ocf, password))
+        return NULL;
+    struct mysql_conn *conn = past_pool ? open_past_pool(ocf, target) : NULL;
+
+    return conn != NULL ? conn : mysql_conn_open(&target, &failure);
 }
 
 struct mysql_conn *mysql_login_peek(const struct ocf *ocf, uint64_t deadline_ms)
 {
     struct mysql_conn_failure failure;
 
-    return begin_session(open_socket(ocf, deadline_ms), &failure);
+    return begin_session(open_plainly(ocf, true, deadline_ms), &failure);
 }
 
 bool mysql_login_try(const struct ocf *ocf, uint64_t deadline_ms)
 {
-    struct mysql_conn *conn = open_socket(ocf, deadline_ms);
+    struct mysql_conn *conn = open_plainly(ocf, false, deadline_ms);
 
     mysql_conn_close(conn);
     return conn != NULL;
@@ -417,8 +442,11 @@ struct mysql_conn *mysql_login_open(const struct ocf *ocf, uint64_t deadline_ms,
     bool restore = !read_password(ocf, password);
 
     *failure = (struct mysql_conn_failure){.refusal = 0};
-    if (!restore && mysql_paths_has(ocf, MYSQL_IN_RUN, POOLED))
-        conn = open_reserved_port(ocf, target);
+    if (!restore)
+        conn = open_past_pool(ocf, target);
+    /* Such a login does not show the pulse that a client would get an answer. */
+    const bool past_pool = conn != NULL;
+
     if (!restore && conn == NULL) {
         conn = mysql_conn_open(&target, failure);
         restore = conn == NULL && failure->refusal != 0 &&
@@ -432,7 +460,7 @@ struct mysql_conn *mysql_login_open(const struct ocf *ocf, uint64_t deadline_ms,
     conn = begin_session(conn, failure);
     if (conn != NULL && restore)
         restore_account(ocf, conn);
-    if (conn != NULL)
+    if (conn != NULL && !past_pool)
         pulse_note_login(ocf);
     return conn;
 }

@@ -43,11 +43,11 @@ int mysql_login_prepare(const struct ocf *ocf);
 struct mysql_conn *mysql_login_open(const struct ocf *ocf, uint64_t deadline_ms,
                                     struct mysql_conn_failure *failure);
 
-/* Tries only the socket, and changes nothing. NULL on failure. */
+/* Tries only the first way, and then the socket. It changes nothing. NULL on failure. */
 struct mysql_conn *mysql_login_peek(const struct ocf *ocf,
                                     uint64_t deadline_ms);
 
-/* The same, but logs out at once. */
+/* Tries only the socket, as a client would, and logs out at once. */
 bool mysql_login_try(const struct ocf *ocf, uint64_t deadline_ms);
 
 /* Logs in as `test_user`, through that socket. */

@@ -182,7 +182,8 @@ const struct ocf_param mysql_param_table[MYSQL_PARAMS] = {
          .max = 65535,
          .shortdesc = "Port reserved for the agent",
          .longdesc = "The agent connects to this port when clients have used "
-                     "up all connections. It is extra_port in MariaDB and "
+                     "up all connections, and always with a thread pool. It is "
+                     "extra_port in MariaDB and "
                      "admin_port in MySQL. Other nodes do not need access to "
                      "it. Default: the port in the server's configuration, or "
                      "else a free port from 61000 up (with SELinux, from 63132 "
