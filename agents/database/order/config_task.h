@@ -13,7 +13,8 @@
  *                       and if it fails, a line harm with what no undo can repair
  *      config-confirm   after a restart: the server works with that file
  *      config-login     logs in over TCP. Prints "client", "standby" and "write", each with "ok" or why not.
- *                       PostgreSQL adds "databases", where a failure begins with the number that refuse logins.
+ *                       PostgreSQL adds "databases", where a failure begins with the number that refuse logins,
+ *                       and "slow_databases" if there was no time for all.
  *                       If a WORD concerns PostgreSQL's archive, and that is on, also "archive"; or
  *                       "slow_archive" if its command has neither succeeded nor failed. If one concerns
  *                       MariaDB's keys or plugins, also "tables", where a failure begins with their number if that

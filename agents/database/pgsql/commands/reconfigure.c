@@ -387,8 +387,9 @@ static void log_in(void *context, const char *const *words)
                                         : "");
     pgsql_libpq_close(conn);
     buf_free(&plain);
-    pgsql_check_databases_admit(session, ocf_now_ms() + CONFIG_LOGIN_MS,
-                                &refusal);
+    if (!pgsql_check_databases_admit(session, ocf_now_ms() + CONFIG_LOGIN_MS,
+                                     &refusal))
+        config_task_report("slow_databases", "the time was too short");
     config_task_report("databases", buf_text(&refusal));
     buf_free(&refusal);
     if (!names_any(words, "archive_@(mode|command|library)?(=*)") ||

@@ -287,19 +287,18 @@ void pgsql_check_databases(struct pgsql_session *session,
 }
 
 /* The query's result stays readable, because is_to_blame has its own connection. */
-void pgsql_check_databases_admit(const struct pgsql_session *session,
+bool pgsql_check_databases_admit(const struct pgsql_session *session,
                                  uint64_t until_ms, struct buf *refusal)
 {
     struct pgsql_conn *list = session->conn;
     char why[PGSQL_CONN_WHY_BYTES];
     struct buf example = {0};
     size_t count = 0;
+    bool whole = pgsql_conn_query(list, "SELECT oid, datname " OPEN_DATABASES
+                                        " AND NOT " IS_LOCKED " ORDER BY oid");
+    bool more = whole && pgsql_conn_number(list, "oid") != 0;
 
-    for (bool more =
-             pgsql_conn_query(list, "SELECT oid, datname " OPEN_DATABASES
-                                    " AND NOT " IS_LOCKED " ORDER BY oid") &&
-             pgsql_conn_number(list, "oid") != 0;
-         more && ocf_now_ms() < until_ms; more = pgsql_conn_next(list)) {
+    for (; more && ocf_now_ms() < until_ms; more = pgsql_conn_next(list)) {
         struct visit visit = {.oid = pgsql_conn_number(list, "oid")};
 
         snprintf(visit.name, sizeof visit.name, "%s",
@@ -315,4 +314,5 @@ void pgsql_check_databases_admit(const struct pgsql_session *session,
         buf_printf(refusal, "%zu in all, such as %s", count,
                    buf_text(&example));
     buf_free(&example);
+    return whole && !more;
 }

@@ -18,8 +18,8 @@ void pgsql_check_databases(struct pgsql_session *session,
                            struct inspection *inspection);
 
 /* Logs in to each database that is not locked, until that time. If some refuse, appends their number and an
- * example. */
-void pgsql_check_databases_admit(const struct pgsql_session *session,
+ * example. False: it has not tried all. */
+bool pgsql_check_databases_admit(const struct pgsql_session *session,
                                  uint64_t until_ms, struct buf *refusal);
 
 #endif
