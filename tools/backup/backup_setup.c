@@ -71,15 +71,18 @@ static void plan_timeout(struct backup *backup, struct plan *plan)
                           : timeout_s_of(order, 0) == 0;
     long shortest_s = 0;
 
+    char uneven[BACKUP_TEXT_BYTES];
+
+    snprintf(uneven, sizeof uneven,
+             "Only some nodes have an archive_timeout. After a failover, "
+             "commits can wait without a limit for the archive. Type: "
+             "hotwarm config %s set archive_timeout=SECONDS",
+             order->name);
     for (size_t i = 0; i < order->count; i++) {
         const long seconds = timeout_s_of(order, i);
 
         if (seconds == 0 && !sets)
-            backup_warn(
-                backup, order->answers[i].node,
-                "Only some nodes have an archive_timeout. After a failover, "
-                "commits can wait without a limit for the archive. Type: "
-                "hotwarm config RESOURCE set archive_timeout=SECONDS");
+            backup_warn(backup, order->answers[i].node, uneven);
         if (seconds > 0 && (shortest_s == 0 || seconds < shortest_s))
             shortest_s = seconds;
     }
