@@ -12,8 +12,7 @@
 
 enum {
     ROW_FLAGS_AT = BODY_AT + 6,
-    LAST_ROWS = 1,       /* in those flags */
-    THREAD_SPECIFIC = 4, /* in the flags of an event */
+    LAST_ROWS = 1, /* in those flags */
     STARTED_AT = BODY_AT + 52,
     CHECKSUM_BYTES = 4,
     UUID_BYTES = 16,
@@ -315,11 +314,6 @@ bool log_reader_statement(const struct log_reader *log, struct log_text *text)
     if (from < to)
         *text = (struct log_text){event->data + from, to - from};
     return from < to;
-}
-
-bool log_reader_needs_session(const struct log_reader *log)
-{
-    return (log->event.data[FLAGS_AT] & THREAD_SPECIFIC) != 0;
 }
 
 /* Written, updated and deleted rows in two versions; MySQL's partial updates; MariaDB's compressed rows. */

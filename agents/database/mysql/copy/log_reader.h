@@ -70,9 +70,6 @@ struct log_text {
 /* Whether the current event is a statement. */
 bool log_reader_statement(const struct log_reader *log, struct log_text *text);
 
-/* Whether that statement has used a temporary table, or something else of its session. */
-bool log_reader_needs_session(const struct log_reader *log);
-
 /* Writes the current event of a transaction, and ends a statement whenever its rows have reached `bytes`. The rest
  * follows as another statement of the same transaction. */
 void log_reader_put_split(struct log_reader *log, size_t bytes, FILE *file);

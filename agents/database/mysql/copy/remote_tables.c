@@ -97,8 +97,7 @@ static bool begins_with(struct log_text text, const char *verb)
     return false;
 }
 
-/* ALTER TABLE may copy rows into another engine. The filter for TRUNCATE cannot tell a temporary table from
- * the one that it hides. */
+/* ALTER TABLE may copy rows into another engine. */
 static enum remote_pause effect_of(const struct log_reader *log,
                                    const struct log_text *statement)
 {
@@ -113,9 +112,8 @@ static enum remote_pause effect_of(const struct log_reader *log,
         if (begins_with(*statement, definers[i]))
             return REMOTE_DEFINES;
     }
-    return begins_with(*statement, "TRUNCATE") && !log_reader_needs_session(log)
-               ? REMOTE_TRUNCATES
-               : REMOTE_WRITES;
+    return begins_with(*statement, "TRUNCATE") ? REMOTE_TRUNCATES
+                                               : REMOTE_WRITES;
 }
 
 static bool is_listed(const char *list, const char *name)
