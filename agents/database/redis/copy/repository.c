@@ -41,6 +41,8 @@ static void add_facts(struct backup_call *call, void *context)
                     ? ""
                     : agent.password);
     backup_fact(call, "answers", redis->conn != NULL ? "1" : "0");
+    backup_fact(call, "INFO", redis_rename_find(&redis->renames, "INFO"));
+    backup_fact(call, "CONFIG", redis_rename_find(&redis->renames, "CONFIG"));
     backup_fact(call, "port", config->values[REDIS_SET_PORT]);
     backup_fact(call, "dbfilename", config->values[REDIS_SET_DBFILENAME]);
     backup_fact(call, "appendfilename",
