@@ -6,8 +6,9 @@ SET bytea_output = hex;
 SET standard_conforming_strings = on;
 \set db 'current_database() || '':'''
 \set spaces '(SELECT oid FROM pg_namespace WHERE nspname !~ ''^(pg_|information_schema$|churn$|cron$)'')'
-\set members '(SELECT objid FROM pg_depend WHERE deptype = ''e'')'
-\set relations '(SELECT * FROM pg_class WHERE relnamespace IN ' :spaces ' AND oid NOT IN ' :members ')'
+-- An OID is unique only within its catalog: pg_upgrade keeps those of tables and types, and numbers the functions anew.
+\set members '(SELECT classid, objid FROM pg_depend WHERE deptype = ''e'')'
+\set relations '(SELECT * FROM pg_class WHERE relnamespace IN ' :spaces ' AND (tableoid, oid) NOT IN ' :members ')'
 
 SELECT concat_ws(' ', 'schema', :db, 'extension', extname, extversion) FROM pg_extension;
 SELECT concat_ws(' ', 'schema', :db, 'relation', r.oid::regclass, relkind, relpersistence, relowner::regrole, spcname, reloptions, relrowsecurity,
@@ -19,17 +20,18 @@ SELECT concat_ws(' ', 'schema', :db, 'columns', r.oid::regclass, string_agg(conc
     WHERE attnum > 0 AND NOT attisdropped AND relkind NOT IN ('i', 'I', 'S') GROUP BY r.oid;
 SELECT concat_ws(' ', 'schema', :db, pg_get_indexdef(r.oid), spcname, indisclustered)
     FROM :relations r JOIN pg_index ON indexrelid = r.oid LEFT JOIN pg_tablespace t ON t.oid = reltablespace
-    WHERE indisvalid AND indrelid NOT IN :members;
+    WHERE indisvalid AND ('pg_class'::regclass, indrelid) NOT IN :members;
 SELECT concat_ws(' ', 'schema', :db, 'constraint', conrelid::regclass, conname, pg_get_constraintdef(oid))
     FROM pg_constraint WHERE connamespace IN :spaces AND contype <> 'n';
 SELECT concat_ws(' ', 'schema', :db, 'inherits', inhrelid::regclass, inhparent::regclass) FROM pg_inherits JOIN :relations r ON r.oid = inhrelid;
 SELECT concat_ws(' ', 'schema', :db, pg_get_triggerdef(t.oid), tgenabled) FROM pg_trigger t JOIN :relations r ON r.oid = tgrelid WHERE NOT tgisinternal;
 SELECT concat_ws(' ', 'schema', :db, 'rule', ev_class::regclass, rulename) FROM pg_rewrite JOIN :relations r ON r.oid = ev_class;
 SELECT concat_ws(' ', 'schema', :db, 'routine', oid::regprocedure, prokind, proowner::regrole, prosecdef, proconfig, md5(prosrc), proacl)
-    FROM pg_proc WHERE pronamespace IN :spaces AND oid NOT IN :members AND oid NOT IN (SELECT objid FROM pg_depend WHERE deptype = 'i');
+    FROM pg_proc WHERE pronamespace IN :spaces AND (tableoid, oid) NOT IN :members
+    AND (tableoid, oid) NOT IN (SELECT classid, objid FROM pg_depend WHERE deptype = 'i');
 SELECT concat_ws(' ', 'schema', :db, 'type', oid::regtype, typtype, (SELECT array_agg(enumlabel ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = t.oid))
-    FROM pg_type t WHERE typnamespace IN :spaces AND oid NOT IN :members AND typtype IN ('d', 'e', 'r');
-SELECT concat_ws(' ', 'schema', :db, 'operator', oid::regoperator) FROM pg_operator WHERE oprnamespace IN :spaces AND oid NOT IN :members;
+    FROM pg_type t WHERE typnamespace IN :spaces AND (tableoid, oid) NOT IN :members AND typtype IN ('d', 'e', 'r');
+SELECT concat_ws(' ', 'schema', :db, 'operator', oid::regoperator) FROM pg_operator WHERE oprnamespace IN :spaces AND (tableoid, oid) NOT IN :members;
 SELECT concat_ws(' ', 'schema', :db, 'text search', oid::regconfig) FROM pg_ts_config WHERE cfgnamespace IN :spaces;
 SELECT concat_ws(' ', 'schema', :db, pg_get_statisticsobjdef(oid)) FROM pg_statistic_ext;
 SELECT concat_ws(' ', 'schema', :db, 'event trigger', evtname, evtevent, evtenabled) FROM pg_event_trigger;
