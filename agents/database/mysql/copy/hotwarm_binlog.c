@@ -388,10 +388,11 @@ static int meets(char **words)
 static uint64_t until_us, reached_us, next_us;
 static FILE *errors;
 static struct remote_tables remote;
-/* How many of the logs' transactions this call has passed, and an earlier one. */
+/* Transactions, counted from the first log's beginning: those read so far, and those that earlier calls have played. */
 static uint64_t played, played_before;
 
-/* The server's filter skips a TRUNCATE. It must see no other statement, which may also write to a local table. */
+/* Takes a TRUNCATE back from the output, so that the next call prints it alone. The caller applies it with a
+ * replication filter, which would also skip an earlier statement that writes to a remote and a local table. */
 static void leave_for_next_call(off_t begins_at)
 {
     if (fflush(stdout) != 0 || ftruncate(STDOUT_FILENO, begins_at) != 0)

@@ -5,7 +5,7 @@
  *   a wrong key, so a few are opened for each. Plugins other than the one for files would ask another machine.
  *
  * INVARIANTS (tests/ocf/run-mysql-preconditions)
- *   It waits for no lock.
+ *   A missing key and a wrong one are defects. The right key ends the defect, and the table opens again.
  */
 #ifndef HOTWARM_AGENTS_DATABASE_MYSQL_REPORT_ENCRYPTION_H
 #define HOTWARM_AGENTS_DATABASE_MYSQL_REPORT_ENCRYPTION_H

@@ -33,8 +33,6 @@ enum {
     FIRST_CONFINED_PORT = 63132,
     CONFINED_PORTS = 33,
     TOO_MANY_CONNECTIONS = 1040,
-    ACCESS_DENIED =
-        1045, /* also what MariaDB 10.11 answers if it requires TLS */
     TLS_REQUIRED = 3159
 };
 
@@ -291,8 +289,10 @@ static struct mysql_conn *open_reserved_port(const struct ocf *ocf,
                   : strcmp(host, "::") == 0 ? "::1"
                                             : host;
     conn = mysql_conn_open(&target, &failure);
+    /* If MariaDB 10.11 requires TLS, it answers as for a wrong password. */
     if (conn != NULL || target.tls ||
-        (failure.refusal != TLS_REQUIRED && failure.refusal != ACCESS_DENIED))
+        (failure.refusal != TLS_REQUIRED &&
+         !mysql_conn_is_denial(failure.refusal)))
         return conn;
     target.tls = true;
     return mysql_conn_open(&target, &failure);
@@ -444,7 +444,7 @@ struct mysql_conn *mysql_login_open(const struct ocf *ocf, uint64_t deadline_ms,
     *failure = (struct mysql_conn_failure){.refusal = 0};
     if (!restore)
         conn = open_past_pool(ocf, target);
-    /* Such a login does not show the pulse that a client would get an answer. */
+    /* A login that bypasses the pool does not prove that clients get an answer. */
     const bool past_pool = conn != NULL;
 
     if (!restore && conn == NULL) {

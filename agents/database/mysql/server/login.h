@@ -43,7 +43,7 @@ int mysql_login_prepare(const struct ocf *ocf);
 struct mysql_conn *mysql_login_open(const struct ocf *ocf, uint64_t deadline_ms,
                                     struct mysql_conn_failure *failure);
 
-/* Tries only the first way, and then the socket. It changes nothing. NULL on failure. */
+/* Tries the reserved port if the server has a thread pool, and then the socket. It changes nothing. NULL on failure. */
 struct mysql_conn *mysql_login_peek(const struct ocf *ocf,
                                     uint64_t deadline_ms);
 
