@@ -78,9 +78,9 @@ int mysql_install(const struct ocf *ocf, bool mysql, const struct argv *server)
                              "--auth-root-authentication-method=socket");
         argv_add(&argv, "--auth-root-socket-user=%s",
                  ocf_text(ocf, MYSQL_USER));
-        if (mysql_paths_option(ocf, "default_time_zone", zone))
-            argv_add(&argv, "--default-time-zone=%s", zone);
     }
+    if (mysql_paths_option(ocf, "default_time_zone", zone))
+        argv_add(&argv, "--default-time-zone=%s", zone);
     add_format(ocf, &argv);
     code = run(ocf, "initialize", &argv);
     argv_free(&argv);
