@@ -29,7 +29,7 @@ enum {
 };
 
 /* Whole databases that only the administrator deletes (kept_writes.h). */
-#define KEPT_FOR_GOOD MYSQL_COPY_KEPT "/hotwarm-kept-*"
+#define KEPT_FOR_GOOD MYSQL_COPY_KEPT "/hotwarm-kept-[0-9]*"
 
 /* The script's file `needs`, and the free space now. */
 struct needs {
