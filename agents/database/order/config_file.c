@@ -18,6 +18,20 @@
 #define NEW ".hotwarm-new"
 #define ACL "system.posix_acl_access"
 
+/* If nobody may write beside the link, its target's directory has to do. */
+static void choose_tried(struct config_file *file)
+{
+    char dir[PATH_MAX];
+
+    memcpy(dir, file->path, sizeof dir);
+    const bool at_link =
+        file->includes_beside && *file->path == '/' &&
+        (faccessat(AT_FDCWD, dirname(dir), W_OK, AT_EACCESS) == 0 ||
+         (errno == EACCES && file->trusted));
+
+    memcpy(file->tried, at_link ? file->path : file->real, sizeof file->tried);
+}
+
 int config_file_read(struct config_file *file)
 {
     struct as_user user;
@@ -34,6 +48,8 @@ int config_file_read(struct config_file *file)
              getxattr(file->real, ACL, file->acl, sizeof file->acl)) < 0 &&
         errno != ENODATA && errno != ENOTSUP)
         rc = errno;
+    if (rc == 0)
+        choose_tried(file);
     as_user_end(&user);
     if (rc == 0 && strlen(buf_text(&file->text)) != file->text.len)
         rc = EILSEQ;
@@ -41,7 +57,7 @@ int config_file_read(struct config_file *file)
            ORDER_TASK_FAIL("cannot read %s: %s", file->path, strerror(rc));
 }
 
-/* Whether only root's links lead from the given path to that file in `dir`. */
+/* Whether only root's links lead from the given path to that file in `dir`, which may be one of them. */
 static bool is_for_root(const struct config_file *file, int dir,
                         const char *name)
 {
@@ -52,6 +68,8 @@ static bool is_for_root(const struct config_file *file, int dir,
         return false;
     const bool same = fstat(fd, &given) == 0 &&
                       fstatat(dir, name, &found, AT_SYMLINK_NOFOLLOW) == 0 &&
+                      (!S_ISLNK(found.st_mode) || found.st_uid != 0 ||
+                       fstatat(dir, name, &found, 0) == 0) &&
                       given.st_dev == found.st_dev &&
                       given.st_ino == found.st_ino;
     close(fd);
@@ -59,7 +77,7 @@ static bool is_for_root(const struct config_file *file, int dir,
 }
 
 static int replace(const struct config_file *file, uid_t uid, int dir,
-                   const char *name, const char *text)
+                   const char *base, const char *name, const char *text)
 {
     struct as_user user;
     int fd = -1, rc = as_user_begin(&user, uid, AS_USER_GROUP);
@@ -75,10 +93,7 @@ static int replace(const struct config_file *file, uid_t uid, int dir,
         return rc;
     const bool written =
         dprintf(fd, "%s", text) == (int)strlen(text) &&
-        fchown(fd,
-               is_for_root(file, dir, strrchr(file->real, '/') + 1)
-                   ? file->is.st_uid
-                   : uid,
+        fchown(fd, is_for_root(file, dir, base) ? file->is.st_uid : uid,
                file->is.st_gid) == 0 &&
         fchmod(fd, file->is.st_mode & 0666) == 0 &&
         (file->acl_len <= 0 ||
@@ -96,22 +111,34 @@ static int replace(const struct config_file *file, uid_t uid, int dir,
     return rc;
 }
 
-int config_file_write(const struct config_file *file, const char *suffix,
-                      const char *text)
+static int write_beside(const struct config_file *file, const char *place,
+                        const char *suffix, const char *text)
 {
-    const char *base = strrchr(file->real, '/') + 1;
+    const char *base = strrchr(place, '/') + 1;
     char name[PATH_MAX];
 
-    memcpy(name, file->real, sizeof name);
+    snprintf(name, sizeof name, "%s", place);
     const int dir = open(dirname(name), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     snprintf(name, sizeof name, "%s%s", base, suffix);
-    int rc = dir >= 0 ? replace(file, file->uid, dir, name, text) : errno;
+    int rc = dir >= 0 ? replace(file, file->uid, dir, base, name, text) : errno;
     if ((rc == EACCES || text == NULL) && is_for_root(file, dir, base))
-        rc = replace(file, 0, dir, name, text);
+        rc = replace(file, 0, dir, base, name, text);
     if (dir >= 0)
         close(dir);
     return rc != 0 &&
-           ORDER_TASK_FAIL("cannot replace %s: %s", file->real, strerror(rc));
+           ORDER_TASK_FAIL("cannot replace %s: %s", place, strerror(rc));
+}
+
+int config_file_write(const struct config_file *file, const char *suffix,
+                      const char *text)
+{
+    return write_beside(file, file->real, suffix, text);
+}
+
+int config_file_write_tried(const struct config_file *file, const char *suffix,
+                            const char *text)
+{
+    return write_beside(file, file->tried, suffix, text);
 }
 
 int config_file_check_replace(const struct config_file *file)

@@ -17,8 +17,12 @@
 struct config_file {
     uid_t uid;
     char path[PATH_MAX];
-    bool trusted;        /* that user cannot have chosen `path` */
+    bool trusted; /* that user cannot have chosen `path` */
+    bool
+        includes_beside; /* the server looks for included files beside `path`, even if that is a link */
     char real[PATH_MAX]; /* config_file_read sets the rest */
+    char tried
+        [PATH_MAX]; /* `real` or `path`: a copy beside it includes the same files */
     struct stat is;
     char acl[4096];
     ssize_t acl_len;
@@ -30,6 +34,10 @@ struct config_file {
 int config_file_read(struct config_file *file);
 int config_file_write(const struct config_file *file, const char *suffix,
                       const char *text);
+
+/* As config_file_write, but with `tried` in place of `real`. The suffix must not be empty. */
+int config_file_write_tried(const struct config_file *file, const char *suffix,
+                            const char *text);
 
 /* Fails as a task does if the file cannot be replaced, although a new one can be written beside it. */
 int config_file_check_replace(const struct config_file *file);

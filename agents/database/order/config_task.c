@@ -468,10 +468,10 @@ static int try_values(struct job *job, const char *path, const char *text)
     buf_printf(&repeated, "%s\n%s\n%s", text,
                driver->heading != NULL ? driver->heading : "",
                buf_text(&job->added));
-    int rc =
-        driver->foresee(job->context, path, &job->names, &read) != 0 ||
-        config_file_write(&job->file, REHEARSAL, buf_text(&repeated)) != 0 ||
-        driver->foresee(job->context, path, &job->names, &wanted) != 0;
+    int rc = driver->foresee(job->context, path, &job->names, &read) != 0 ||
+             config_file_write_tried(&job->file, REHEARSAL,
+                                     buf_text(&repeated)) != 0 ||
+             driver->foresee(job->context, path, &job->names, &wanted) != 0;
 
     for (size_t i = 0; rc == 0 && i < read.count && i < wanted.count; i++) {
         if (strcmp(read.words[i], wanted.words[i]) != 0)
@@ -493,12 +493,12 @@ static int try_text(struct job *job, const char *text, const char *const *words)
     if (strcmp(text, buf_text(&job->file.text)) != 0 &&
         config_file_check_replace(&job->file) != 0)
         return 1;
-    snprintf(path, sizeof path, "%s" REHEARSAL, job->file.real);
-    const int rc = config_file_write(&job->file, REHEARSAL, text) != 0 ||
+    snprintf(path, sizeof path, "%s" REHEARSAL, job->file.tried);
+    const int rc = config_file_write_tried(&job->file, REHEARSAL, text) != 0 ||
                    job->driver->try_file(job->context, path,
                                          job->rules ? NULL : words) != 0 ||
                    (job->names.count > 0 && try_values(job, path, text) != 0);
-    config_file_write(&job->file, REHEARSAL, NULL);
+    config_file_write_tried(&job->file, REHEARSAL, NULL);
     return rc;
 }
 

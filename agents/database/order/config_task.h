@@ -93,7 +93,7 @@ struct config_driver {
     /* The name in a line, as `look` wants it. */
     void (*name_of)(const char *line, char name[CONFIG_NAME_BYTES]);
 
-    /* Sets the first three members. */
+    /* Sets the members before `real`. */
     int (*locate)(void *context, bool rules, struct config_file *file);
 
     /* The rest need this. */

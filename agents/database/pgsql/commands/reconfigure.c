@@ -56,8 +56,9 @@ static int locate(void *context, bool rules, struct config_file *file)
 
     if (!pgsql_session_find_paths(session))
         return 1;
-    *file =
-        (struct config_file){.uid = session->paths.dir.uid, .trusted = true};
+    *file = (struct config_file){.uid = session->paths.dir.uid,
+                                 .trusted = true,
+                                 .includes_beside = true};
     snprintf(file->path, sizeof file->path, "%s", config);
     if (!rules)
         return 0;
