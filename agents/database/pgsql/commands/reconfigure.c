@@ -27,10 +27,11 @@ static const char AGENTS[] =
     "recovery_min_apply_delay|promote_trigger_file|hotwarm.*)";
 
 /* Takes the name. Reading the files sets pending_restart. This session, its role and its database have their
- * own values of some settings. Any name with a dot is allowed, unless a loaded library has that prefix. */
+ * own values of some settings, and on a socket those for TCP read as 0.
+ * Any name with a dot is allowed, unless a loaded library has that prefix. */
 #define LOOK                                                                   \
     "SELECT CASE WHEN source ~ '^(client|global|user|database)' THEN "         \
-    "coalesce(given, boot_val) ELSE "                                          \
+    "coalesce(given, boot_val) WHEN n ~ '^tcp_' THEN reset_val ELSE "          \
     "current_setting(n, true) END AS running, "                                \
     "s.name, place, altered::int, (context = 'postmaster')::int AS restarts, " \
     "(context = 'internal')::int AS fixed, "                                   \
