@@ -513,6 +513,20 @@ static void judge_heap(struct mysql_conn *conn, struct config_setting *setting)
                    "and stop replicating if a MEMORY table outgrows it.");
 }
 
+/* A session reads these limits once, and so does a replication thread. Either may then have the lower one. */
+static void judge_cache(const struct ocf *ocf, struct config_setting *setting)
+{
+    if (config_task_matches("max_binlog_?(stmt_)cache_size", setting->name) &&
+        bytes_of(setting->value) != bytes_of(buf_text(&setting->running)))
+        buf_printf(
+            &setting->warning,
+            "Open sessions and running standbys keep the old %s, and a standby "
+            "needs a full copy after a transaction that exceeds its limit. "
+            "Before anybody writes more than the lower value, type: hotwarm "
+            "restart %s",
+            setting->name, ocf_instance(ocf));
+}
+
 /* The data record such a plugin, but a new node has to start before it gets them. */
 static void judge_installed(const struct mysql_session *session,
                             struct config_setting *setting)
@@ -581,6 +595,7 @@ static void judge_value(const struct mysql_session *session,
     judge_init(session->conn, setting);
     judge_row_image(session->conn, setting);
     judge_heap(session->conn, setting);
+    judge_cache(session->ocf, setting);
     judge_installed(session, setting);
     judge_time_limit(setting);
     if (strcmp(name, "back_log") == 0)
