@@ -527,6 +527,19 @@ static void judge_cache(const struct ocf *ocf, struct config_setting *setting)
             setting->name, ocf_instance(ocf));
 }
 
+/* MariaDB exceeds that limit until it can delete a whole file, whose size the agent sets (overrides.c). */
+static void judge_relay_space(struct mysql_conn *conn,
+                              struct config_setting *setting)
+{
+    if (strcmp(setting->name, "relay_log_space_limit") == 0 &&
+        mysql_conn_is_mariadb(conn) && bytes_of(setting->value) > 0 &&
+        bytes_of(setting->value) < bytes_of("1G"))
+        buf_printf(
+            &setting->warning,
+            "The relay logs still grow to 1 GB, because the agent sets "
+            "max_relay_log_size to that. Leave that much room on each node.");
+}
+
 /* The data record such a plugin, but a new node has to start before it gets them. */
 static void judge_installed(const struct mysql_session *session,
                             struct config_setting *setting)
@@ -596,6 +609,7 @@ static void judge_value(const struct mysql_session *session,
     judge_row_image(session->conn, setting);
     judge_heap(session->conn, setting);
     judge_cache(session->ocf, setting);
+    judge_relay_space(session->conn, setting);
     judge_installed(session, setting);
     judge_time_limit(setting);
     if (strcmp(name, "back_log") == 0)
