@@ -296,6 +296,46 @@ static void read_word(const char *path, uid_t uid, const char *name,
     buf_free(&reading.value);
 }
 
+static uint64_t read_bytes(const char *path, uid_t uid, const char *name,
+                           uint64_t fallback)
+{
+    char word[REDIS_TLS_PATH_BYTES];
+
+    read_word(path, uid, name, word);
+    return *word != '\0' ? redis_config_bytes(word) : fallback;
+}
+
+/* A key keeps its compact encoding until it is loaded or written, and a standby ignores maxmemory. So neither
+ * the change nor the restart of a standby shows this. */
+static void warn_of_encodings(const struct redis_session *redis,
+                              const char *path)
+{
+    static const struct {
+        const char *name;
+        uint64_t fallback;
+    } limits[] = {
+        {"hash-max-listpack-entries", 512}, {"hash-max-listpack-value", 64},
+        {"zset-max-listpack-entries", 128}, {"zset-max-listpack-value", 64},
+        {"set-max-listpack-entries", 128},  {"set-max-listpack-value", 64},
+        {"set-max-intset-entries", 512}};
+    const uid_t uid = redis->config.uid;
+
+    for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++) {
+        const char *name = limits[i].name;
+
+        if (redis->info.keys > 0 &&
+            read_bytes(path, uid, name, limits[i].fallback) <
+                read_bytes(redis_paths_config(redis->ocf), uid, name,
+                           limits[i].fallback))
+            printf(
+                "warning\tWith a lower %s, the keys above that limit can need "
+                "several times their memory after the next restart or write. "
+                "Leave room for that in maxmemory and on the nodes, or the "
+                "primary then evicts keys or refuses writes.\n",
+                name);
+    }
+}
+
 /* Those with which a standby with that file would connect. */
 static void read_tls_files(const char *path, const struct redis_config *config,
                            struct redis_tls_files *tls)
@@ -414,6 +454,8 @@ int redis_file_check_try(void *context, const char *path,
     if (!redis_accepted_try(redis->ocf, path, redis->database->deadline_ms,
                             fault))
         return config_task_fail(REDIS_FILE_CHECK_NO_START, fault);
+    if (redis->conn != NULL)
+        warn_of_encodings(redis, path);
     return redis->conn != NULL &&
            (check_timeout(redis, path) != 0 || check_saves(redis, path) != 0 ||
             check_users(redis, path) != 0 ||
