@@ -205,14 +205,22 @@ static bool check_scripts(struct redis_session *redis,
 
 /* --- settings --- */
 
+/*
+ * The standbys of a full cache are always near their limit, so the same limit
+ * is only too small for data that are clearly larger than the primary's.
+ */
 static bool check_capacity(struct redis_session *redis,
                            struct inspection *inspection)
 {
     const struct redis_info *theirs = &redis->source_info;
-    const uint64_t limit = redis->info.maxmemory;
+    const uint64_t limit = redis->info.maxmemory,
+                   needed = redis->info.counted_bytes,
+                   similar = theirs->counted_bytes + theirs->counted_bytes / 8 +
+                             (1 << 20);
 
-    if (limit > 0 && limit < redis->info.counted_bytes &&
-        (theirs->maxmemory == 0 || limit < theirs->maxmemory))
+    if (limit > 0 && limit < needed &&
+        (theirs->maxmemory == 0 || limit < theirs->maxmemory ||
+         needed > similar))
         inspection_fail(
             inspection, PRECONDITION_REDIS_CAPACITY,
             "the data exceed its maxmemory (%" PRIu64
