@@ -16,9 +16,10 @@
 #include "lib/rootpath.h"
 
 #define NEW ".hotwarm-new"
+#define EMPTY ".hotwarm-empty"
 #define ACL "system.posix_acl_access"
 
-/* If nobody may write beside the link, its target's directory has to do. */
+/* Root never writes beside a link. So if the server's user cannot, the directory of its target has to do. */
 static void choose_tried(struct config_file *file)
 {
     char dir[PATH_MAX];
@@ -26,8 +27,7 @@ static void choose_tried(struct config_file *file)
     memcpy(dir, file->path, sizeof dir);
     const bool at_link =
         file->includes_beside && *file->path == '/' &&
-        (faccessat(AT_FDCWD, dirname(dir), W_OK, AT_EACCESS) == 0 ||
-         (errno == EACCES && file->trusted));
+        faccessat(AT_FDCWD, dirname(dir), W_OK, AT_EACCESS) == 0;
 
     memcpy(file->tried, at_link ? file->path : file->real, sizeof file->tried);
 }
@@ -57,7 +57,7 @@ int config_file_read(struct config_file *file)
            ORDER_TASK_FAIL("cannot read %s: %s", file->path, strerror(rc));
 }
 
-/* Whether only root's links lead from the given path to that file in `dir`, which may be one of them. */
+/* Whether only root's links lead from the given path to that file in `dir`. */
 static bool is_for_root(const struct config_file *file, int dir,
                         const char *name)
 {
@@ -68,8 +68,6 @@ static bool is_for_root(const struct config_file *file, int dir,
         return false;
     const bool same = fstat(fd, &given) == 0 &&
                       fstatat(dir, name, &found, AT_SYMLINK_NOFOLLOW) == 0 &&
-                      (!S_ISLNK(found.st_mode) || found.st_uid != 0 ||
-                       fstatat(dir, name, &found, 0) == 0) &&
                       given.st_dev == found.st_dev &&
                       given.st_ino == found.st_ino;
     close(fd);
@@ -77,7 +75,7 @@ static bool is_for_root(const struct config_file *file, int dir,
 }
 
 static int replace(const struct config_file *file, uid_t uid, int dir,
-                   const char *base, const char *name, const char *text)
+                   const char *name, const char *text)
 {
     struct as_user user;
     int fd = -1, rc = as_user_begin(&user, uid, AS_USER_GROUP);
@@ -93,7 +91,10 @@ static int replace(const struct config_file *file, uid_t uid, int dir,
         return rc;
     const bool written =
         dprintf(fd, "%s", text) == (int)strlen(text) &&
-        fchown(fd, is_for_root(file, dir, base) ? file->is.st_uid : uid,
+        fchown(fd,
+               is_for_root(file, dir, strrchr(file->real, '/') + 1)
+                   ? file->is.st_uid
+                   : uid,
                file->is.st_gid) == 0 &&
         fchmod(fd, file->is.st_mode & 0666) == 0 &&
         (file->acl_len <= 0 ||
@@ -111,40 +112,45 @@ static int replace(const struct config_file *file, uid_t uid, int dir,
     return rc;
 }
 
-static int write_beside(const struct config_file *file, const char *place,
-                        const char *suffix, const char *text)
-{
-    const char *base = strrchr(place, '/') + 1;
-    char name[PATH_MAX];
-
-    snprintf(name, sizeof name, "%s", place);
-    const int dir = open(dirname(name), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    snprintf(name, sizeof name, "%s%s", base, suffix);
-    int rc = dir >= 0 ? replace(file, file->uid, dir, base, name, text) : errno;
-    if ((rc == EACCES || text == NULL) && is_for_root(file, dir, base))
-        rc = replace(file, 0, dir, base, name, text);
-    if (dir >= 0)
-        close(dir);
-    return rc != 0 &&
-           ORDER_TASK_FAIL("cannot replace %s: %s", place, strerror(rc));
-}
-
 int config_file_write(const struct config_file *file, const char *suffix,
                       const char *text)
 {
-    return write_beside(file, file->real, suffix, text);
+    const char *base = strrchr(file->real, '/') + 1;
+    char name[PATH_MAX];
+
+    memcpy(name, file->real, sizeof name);
+    const int dir = open(dirname(name), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    snprintf(name, sizeof name, "%s%s", base, suffix);
+    int rc = dir >= 0 ? replace(file, file->uid, dir, name, text) : errno;
+    if ((rc == EACCES || text == NULL) && is_for_root(file, dir, base))
+        rc = replace(file, 0, dir, name, text);
+    if (dir >= 0)
+        close(dir);
+    return rc != 0 &&
+           ORDER_TASK_FAIL("cannot replace %s: %s", file->real, strerror(rc));
 }
 
+/* The link's directory may be open to more users than that of the file. */
 int config_file_write_tried(const struct config_file *file, const char *suffix,
                             const char *text)
 {
-    return write_beside(file, file->tried, suffix, text);
+    if (strcmp(file->tried, file->real) == 0)
+        return config_file_write(file, suffix, text);
+    struct config_file copy = {.uid = file->uid,
+                               .is = {.st_mode = 0600, .st_gid = (gid_t)-1}};
+
+    memcpy(copy.real, file->tried, sizeof copy.real);
+    return config_file_write(&copy, suffix, text);
 }
 
 int config_file_check_replace(const struct config_file *file)
 {
     struct statx info;
 
+    if (strcmp(file->tried, file->real) != 0 &&
+        (config_file_write(file, EMPTY, "") != 0 ||
+         config_file_write(file, EMPTY, NULL) != 0))
+        return 1;
     if (statx(AT_FDCWD, file->real, AT_SYMLINK_NOFOLLOW, 0, &info) != 0)
         return 0;
     if (info.stx_attributes & (STATX_ATTR_IMMUTABLE | STATX_ATTR_APPEND))

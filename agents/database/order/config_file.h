@@ -18,11 +18,11 @@ struct config_file {
     uid_t uid;
     char path[PATH_MAX];
     bool trusted; /* that user cannot have chosen `path` */
-    bool
-        includes_beside; /* the server looks for included files beside `path`, even if that is a link */
+    /* The server looks for included files beside `path`, even if that is a link. */
+    bool includes_beside;
     char real[PATH_MAX]; /* config_file_read sets the rest */
-    char tried
-        [PATH_MAX]; /* `real` or `path`: a copy beside it includes the same files */
+    /* `real` or `path`: a copy beside it includes the same files. */
+    char tried[PATH_MAX];
     struct stat is;
     char acl[4096];
     ssize_t acl_len;
@@ -39,7 +39,7 @@ int config_file_write(const struct config_file *file, const char *suffix,
 int config_file_write_tried(const struct config_file *file, const char *suffix,
                             const char *text);
 
-/* Fails as a task does if the file cannot be replaced, although a new one can be written beside it. */
+/* Fails as a task does if the file cannot be replaced, although a new one can be written beside `tried`. */
 int config_file_check_replace(const struct config_file *file);
 
 void config_file_split(const char *text, struct argv *lines);

@@ -513,11 +513,13 @@ static void judge_heap(struct mysql_conn *conn, struct config_setting *setting)
                    "and stop replicating if a MEMORY table outgrows it.");
 }
 
-/* A session reads these limits once, and so does a replication thread. Either may then have the lower one. */
+/* A session reads these limits once, and so does a replication thread. Either may then have the lower one.
+ * The server rounds them to blocks. */
 static void judge_cache(const struct ocf *ocf, struct config_setting *setting)
 {
     if (config_task_matches("max_binlog_?(stmt_)cache_size", setting->name) &&
-        bytes_of(setting->value) != bytes_of(buf_text(&setting->running)))
+        bytes_of(setting->value) / 4096 !=
+            bytes_of(buf_text(&setting->running)) / 4096)
         buf_printf(
             &setting->warning,
             "Open sessions and running standbys keep the old %s, and a standby "
@@ -527,17 +529,18 @@ static void judge_cache(const struct ocf *ocf, struct config_setting *setting)
             setting->name, ocf_instance(ocf));
 }
 
-/* MariaDB exceeds that limit until it can delete a whole file, whose size the agent sets (overrides.c). */
+/* MariaDB exceeds that limit until it can delete a whole file, which ends with the primary's binary log (overrides.c). */
 static void judge_relay_space(struct mysql_conn *conn,
                               struct config_setting *setting)
 {
     if (strcmp(setting->name, "relay_log_space_limit") == 0 &&
         mysql_conn_is_mariadb(conn) && bytes_of(setting->value) > 0 &&
-        bytes_of(setting->value) < bytes_of("1G"))
-        buf_printf(
-            &setting->warning,
-            "The relay logs still grow to 1 GB, because the agent sets "
-            "max_relay_log_size to that. Leave that much room on each node.");
+        bytes_of(setting->value) <
+            mysql_conn_count(conn, "SELECT @@max_binlog_size"))
+        buf_printf(&setting->warning,
+                   "The relay logs still grow to max_binlog_size, because the "
+                   "server deletes only whole files. Lower that too, or leave "
+                   "that much room on each node.");
 }
 
 /* The data record such a plugin, but a new node has to start before it gets them. */

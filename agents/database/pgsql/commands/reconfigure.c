@@ -31,7 +31,7 @@ static const char AGENTS[] =
  * Any name with a dot is allowed, unless a loaded library has that prefix. */
 #define LOOK                                                                   \
     "SELECT CASE WHEN source ~ '^(client|global|user|database)' THEN "         \
-    "coalesce(given, boot_val) WHEN n ~ '^tcp_' THEN reset_val ELSE "          \
+    "coalesce(given, boot_val) WHEN n ~ '^tcp_[^.]*$' THEN reset_val ELSE "    \
     "current_setting(n, true) END AS running, "                                \
     "s.name, place, altered::int, (context = 'postmaster')::int AS restarts, " \
     "(context = 'internal')::int AS fixed, "                                   \

@@ -322,11 +322,13 @@ static void warn_of_encodings(const struct redis_session *redis,
 
     for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++) {
         const char *name = limits[i].name;
+        const uint64_t wanted = read_bytes(path, uid, name, limits[i].fallback),
+                       before = read_bytes(redis_paths_config(redis->ocf), uid,
+                                           name, limits[i].fallback);
 
-        if (redis->info.keys > 0 &&
-            read_bytes(path, uid, name, limits[i].fallback) <
-                read_bytes(redis_paths_config(redis->ocf), uid, name,
-                           limits[i].fallback))
+        if (redis->info.keys > 0 && wanted != before &&
+            (wanted < before ||
+             wanted < redis_conn_config_number(redis->conn, name)))
             printf(
                 "warning\tWith a lower %s, the keys above that limit can need "
                 "several times their memory after the next restart or write. "
