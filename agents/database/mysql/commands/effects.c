@@ -517,9 +517,11 @@ static void judge_heap(struct mysql_conn *conn, struct config_setting *setting)
  * The server rounds them to blocks. */
 static void judge_cache(const struct ocf *ocf, struct config_setting *setting)
 {
+    const double change =
+        bytes_of(setting->value) - bytes_of(buf_text(&setting->running));
+
     if (config_task_matches("max_binlog_?(stmt_)cache_size", setting->name) &&
-        bytes_of(setting->value) / 4096 !=
-            bytes_of(buf_text(&setting->running)) / 4096)
+        (change >= 4096 || change <= -4096))
         buf_printf(
             &setting->warning,
             "Open sessions and running standbys keep the old %s, and a standby "

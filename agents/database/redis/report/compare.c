@@ -207,7 +207,8 @@ static bool check_scripts(struct redis_session *redis,
 
 /*
  * The standbys of a full cache are always near their limit, so the same limit
- * is only too small for data that are clearly larger than the primary's.
+ * is only too small for data that are clearly larger than the primary's. The
+ * buffers of a standby's readers do not count for that.
  */
 static bool check_capacity(struct redis_session *redis,
                            struct inspection *inspection)
@@ -215,12 +216,12 @@ static bool check_capacity(struct redis_session *redis,
     const struct redis_info *theirs = &redis->source_info;
     const uint64_t limit = redis->info.maxmemory,
                    needed = redis->info.counted_bytes,
-                   similar = theirs->counted_bytes + theirs->counted_bytes / 8 +
+                   similar = theirs->dataset_bytes + theirs->dataset_bytes / 8 +
                              (1 << 20);
 
     if (limit > 0 && limit < needed &&
         (theirs->maxmemory == 0 || limit < theirs->maxmemory ||
-         needed > similar))
+         redis->info.dataset_bytes > similar))
         inspection_fail(
             inspection, PRECONDITION_REDIS_CAPACITY,
             "the data exceed its maxmemory (%" PRIu64
