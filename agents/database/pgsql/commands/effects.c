@@ -103,11 +103,6 @@ static const struct effect {
      "names directories by time, and no server starts unless you have created "
      "the current one",
      false},
-    {"max_connections",
-     "SELECT count(*) || ' are connected' FROM pg_stat_activity WHERE "
-     "backend_type = 'client backend' HAVING count(*) + current_setting("
-     "'superuser_reserved_connections')::int >= v::int",
-     "leaves no room for a new client", false},
     {"shared_preload_libraries",
      "SELECT regexp_split_to_table(current_setting('shared_preload_libraries'"
      "), '[\", ]+') EXCEPT SELECT regexp_split_to_table(v || ',', '[\", ]+')",
@@ -252,6 +247,45 @@ static void warn_of_wal(const struct pgsql_session *session, const char *path,
     buf_free(&directory);
 }
 
+/* How many connections a server with that file leaves to roles without a reserve. */
+static intmax_t count_unreserved(const struct pgsql_session *session,
+                                 const char *path)
+{
+    struct pgsql_conn *conn = session->conn;
+    struct buf value = {0};
+    intmax_t count = 0;
+
+    for (bool more = pgsql_conn_query(
+             conn, "SELECT name FROM pg_settings WHERE name ~ "
+                   "'^(max|(superuser_)?reserved)_connections$'");
+         more; more = pgsql_conn_next(conn)) {
+        const char *name = pgsql_conn_text(conn, "name");
+
+        buf_reset(&value);
+        pgsql_effects_read(&session->paths, path, name, &value);
+        count += atoi(buf_text(&value)) *
+                 (strcmp(name, "max_connections") == 0 ? 1 : -1);
+    }
+    buf_free(&value);
+    return count;
+}
+
+/* A restart ends the clients' connections, so the test login after it finds room. */
+static void warn_of_connections(const struct pgsql_session *session,
+                                const char *path, const char *present)
+{
+    struct pgsql_conn *conn = session->conn;
+    const intmax_t room = count_unreserved(session, path);
+
+    if (room != count_unreserved(session, present) &&
+        pgsql_conn_query(conn, "SELECT count(*) FROM pg_stat_activity WHERE "
+                               "backend_type = 'client backend'") &&
+        (intmax_t)pgsql_conn_number(conn, "count") >= room)
+        printf("warning\tmax_connections leaves no room for a new client: %s "
+               "are connected, and %jd connections are not reserved.\n",
+               pgsql_conn_text(conn, "count"), room);
+}
+
 /* A standby stops replaying when its primary starts with a higher limit. The agents raise those of the nodes,
  * also at the other site. A client that only stores WAL reports no replay. */
 static void warn_of_standbys(struct pgsql_session *session, const char *path,
@@ -375,6 +409,7 @@ int pgsql_effects_check_settings(struct pgsql_session *session,
              "keeps all WAL until its disk is full.");
     warn_of_wal(session, path, "max_wal_size");
     warn_of_wal(session, path, "wal_keep_size");
+    warn_of_connections(session, path, present);
     warn_of_standbys(session, path, present);
     pgsql_effects_name_edited_files(session->conn);
     buf_free(&value);
