@@ -236,8 +236,20 @@ static void name_old_hashes(struct pgsql_conn *conn, const char *path,
                pgsql_conn_text(conn, "list"));
 }
 
-/* The server loads a rule that an earlier one hides, and never uses it. Options are left out, since they may
- * have a password. */
+/* The texts of the rules `r` and `e`. Options are left out, since they may have a password. */
+#define BOTH                                                                   \
+    "array_to_string(r.f[:array_position(r.f, r.method)], ' ') AS r, "         \
+    "array_to_string(e.f[:array_position(e.f, e.method)], ' ') AS e"
+
+/* Whether this rule matches all clients of the rule `r`. */
+#define COVERS                                                                 \
+    "NOT vague AND NOT r.vague AND (type = r.type OR type = 'host' AND "       \
+    "r.type <> 'local') AND (dbs @> r.dbs OR 'all' = ANY (dbs) AND "           \
+    "'replication' <> ALL (r.dbs)) AND (users @> r.users OR 'all' = ANY "      \
+    "(users)) AND (type = 'local' OR address = 'all' OR coalesce(r.net <<= "   \
+    "net, address = r.address))"
+
+/* The server loads a rule that an earlier one hides, and never uses it. */
 static void name_hidden_rules(struct pgsql_conn *conn, const char *path,
                               const char *present)
 {
@@ -245,26 +257,42 @@ static void name_hidden_rules(struct pgsql_conn *conn, const char *path,
 
     for (bool more = pgsql_conn_query(
              conn,
-             RULES
-             "SELECT array_to_string(r.f[:array_position(r.f, r.method)], "
-             "' ') AS hidden, array_to_string(e.f[:array_position(e.f, "
-             "e.method)], ' ') AS earlier FROM rule r, LATERAL (SELECT * FROM "
-             "rule e WHERE n < r.n AND NOT vague AND (type = r.type OR type = "
-             "'host' AND r.type <> 'local') AND (dbs @> r.dbs OR 'all' = ANY "
-             "(dbs) AND 'replication' <> ALL (r.dbs)) AND (users @> r.users OR "
-             "'all' = ANY (users)) AND (type = 'local' OR address = 'all' OR "
-             "coalesce(r.net <<= net, address = r.address)) ORDER BY n LIMIT "
-             "1) e WHERE NOT r.vague AND e.method <> r.method AND r.f NOT IN "
-             "(" RULES "SELECT f FROM rule) ORDER BY r.n",
+             RULES "SELECT " BOTH " FROM rule r, LATERAL (SELECT * FROM "
+                   "rule WHERE n < r.n AND " COVERS " ORDER BY n LIMIT "
+                   "1) e WHERE e.method <> r.method AND r.f NOT IN "
+                   "(" RULES "SELECT f FROM rule) ORDER BY r.n",
              pgsql_conn_quote(path, quoted[0]),
              pgsql_conn_quote(present, quoted[1]));
-         more && *pgsql_conn_text(conn, "hidden") != '\0';
+         more && *pgsql_conn_text(conn, "r") != '\0';
          more = pgsql_conn_next(conn))
         printf("warning\tThe rule \"%s\" has no effect, because \"%s\" comes "
                "earlier and matches all its clients. To put it at the top, use "
                "hba add --first.\n",
-               pgsql_conn_text(conn, "hidden"),
-               pgsql_conn_text(conn, "earlier"));
+               pgsql_conn_text(conn, "r"), pgsql_conn_text(conn, "e"));
+}
+
+/* An old file may have a rule twice in different spellings, or a wider one too. A new rule is a replacement,
+ * which the administrator intends. */
+static void name_remaining_rules(struct pgsql_conn *conn, const char *path,
+                                 const char *present)
+{
+    char quoted[2][2 * PATH_MAX + 64];
+
+    for (bool more = pgsql_conn_query(
+             conn,
+             RULES
+             ", former AS (" RULES "SELECT * FROM rule) SELECT " BOTH
+             " FROM former r, LATERAL (SELECT * FROM rule WHERE " COVERS
+             " ORDER BY n LIMIT 1) e WHERE r.f NOT IN (SELECT f FROM rule) AND "
+             "e.rejects = r.rejects AND e.f IN (SELECT f FROM former) ORDER BY "
+             "r.n",
+             pgsql_conn_quote(path, quoted[0]),
+             pgsql_conn_quote(present, quoted[1]));
+         more && *pgsql_conn_text(conn, "r") != '\0';
+         more = pgsql_conn_next(conn))
+        printf("note\tThe rule \"%s\" stays, and matches all clients of the "
+               "removed rule \"%s\".\n",
+               pgsql_conn_text(conn, "e"), pgsql_conn_text(conn, "r"));
 }
 
 /* No command gives pg_ident.conf to the other nodes. If that file includes others, any map may exist. */
@@ -357,6 +385,7 @@ int pgsql_effects_rules_check(const struct pgsql_session *session,
     if (check_clients(session, path, present) != 0)
         return 1;
     name_hidden_rules(conn, path, present);
+    name_remaining_rules(conn, path, present);
     name_old_hashes(conn, path, present);
     name_missing_maps(session, path, present);
     pgsql_effects_name_edited_files(conn);
