@@ -367,6 +367,28 @@ static void judge_keys(struct mysql_conn *conn, struct config_setting *setting)
                    mysql_conn_text(conn, "names"));
 }
 
+/* MariaDB lists each algorithm as a choice, but most need a plugin, which Debian packages separately. */
+static void judge_compression(const struct mysql_session *session,
+                              struct config_setting *setting)
+{
+    struct mysql_conn *conn = session->conn;
+
+    if (strcmp(setting->name, "innodb_compression_algorithm") == 0 &&
+        mysql_conn_exec(conn,
+                        "SELECT LOWER(SUBSTR(variable_name, 13)) AS name FROM "
+                        "information_schema.global_status WHERE variable_name "
+                        "= CONCAT('INNODB_HAVE_', UPPER(%s)) AND "
+                        "variable_value = 'OFF'",
+                        mysql_conn_quote(conn, setting->value)) &&
+        *mysql_conn_text(conn, "name") != '\0')
+        buf_printf(&setting->refusal,
+                   "needs the plugin provider_%s: first install it on every "
+                   "node, on Debian with the package "
+                   "mariadb-plugin-provider-%s, and type: hotwarm restart %s",
+                   mysql_conn_text(conn, "name"), mysql_conn_text(conn, "name"),
+                   ocf_instance(session->ocf));
+}
+
 /* If undo logs are left, a start keeps the old number, with only a line in its log. */
 static void judge_undo(struct mysql_conn *conn, struct config_setting *setting)
 {
@@ -606,6 +628,7 @@ static void judge_value(const struct mysql_session *session,
     judge_losses(session->conn, setting);
     judge_indexes(session->conn, setting);
     judge_keys(session->conn, setting);
+    judge_compression(session, setting);
     judge_undo(session->conn, setting);
     judge_algorithm(session, setting);
     judge_replay(setting);
