@@ -271,8 +271,8 @@ static void name_hidden_rules(struct pgsql_conn *conn, const char *path,
                pgsql_conn_text(conn, "r"), pgsql_conn_text(conn, "e"));
 }
 
-/* An old file may have a rule twice in different spellings, or a wider one too. A new rule is a replacement,
- * which the administrator intends. */
+/* An old file may have a rule twice in different spellings, or a wider one too. New rules are not searched:
+ * the administrator intends them, and a load may replace thousands. */
 static void name_remaining_rules(struct pgsql_conn *conn, const char *path,
                                  const char *present)
 {
@@ -281,11 +281,12 @@ static void name_remaining_rules(struct pgsql_conn *conn, const char *path,
     for (bool more = pgsql_conn_query(
              conn,
              RULES
-             ", former AS (" RULES "SELECT * FROM rule) SELECT " BOTH
-             " FROM former r, LATERAL (SELECT * FROM rule WHERE " COVERS
+             ", former AS (" RULES
+             "SELECT * FROM rule), kept AS MATERIALIZED (SELECT * FROM rule "
+             "WHERE f IN (SELECT f FROM former)) SELECT " BOTH
+             " FROM former r, LATERAL (SELECT * FROM kept WHERE " COVERS
              " ORDER BY n LIMIT 1) e WHERE r.f NOT IN (SELECT f FROM rule) AND "
-             "e.rejects = r.rejects AND e.f IN (SELECT f FROM former) ORDER BY "
-             "r.n",
+             "e.rejects = r.rejects ORDER BY r.n",
              pgsql_conn_quote(path, quoted[0]),
              pgsql_conn_quote(present, quoted[1]));
          more && *pgsql_conn_text(conn, "r") != '\0';
