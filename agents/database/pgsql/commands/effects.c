@@ -275,15 +275,17 @@ static void warn_of_connections(const struct pgsql_session *session,
                                 const char *path, const char *present)
 {
     struct pgsql_conn *conn = session->conn;
-    const intmax_t room = count_unreserved(session, path);
 
-    if (room != count_unreserved(session, present) &&
-        pgsql_conn_query(conn, "SELECT count(*) FROM pg_stat_activity WHERE "
-                               "backend_type = 'client backend'") &&
-        (intmax_t)pgsql_conn_number(conn, "count") >= room)
-        printf("warning\tmax_connections leaves no room for a new client: %s "
+    if (!pgsql_conn_query(conn, "SELECT count(*) FROM pg_stat_activity WHERE "
+                                "backend_type = 'client backend'"))
+        return;
+    const intmax_t connected = (intmax_t)pgsql_conn_number(conn, "count"),
+                   room = count_unreserved(session, path);
+
+    if (connected >= room && room != count_unreserved(session, present))
+        printf("warning\tmax_connections leaves no room for a new client: %jd "
                "are connected, and %jd connections are not reserved.\n",
-               pgsql_conn_text(conn, "count"), room);
+               connected, room);
 }
 
 /* A standby stops replaying when its primary starts with a higher limit. The agents raise those of the nodes,
