@@ -247,7 +247,7 @@ static void warn_of_wal(const struct pgsql_session *session, const char *path,
     buf_free(&directory);
 }
 
-/* How many connections a server with that file leaves to roles without a reserve. */
+/* How many connections a server with that file leaves to roles without a reserve. The parameter start_opt overrides the file. */
 static intmax_t count_unreserved(const struct pgsql_session *session,
                                  const char *path)
 {
@@ -256,13 +256,17 @@ static intmax_t count_unreserved(const struct pgsql_session *session,
     intmax_t count = 0;
 
     for (bool more = pgsql_conn_query(
-             conn, "SELECT name FROM pg_settings WHERE name ~ "
+             conn, "SELECT name, CASE WHEN source = 'command line' THEN "
+                   "setting END AS passed FROM pg_settings WHERE name ~ "
                    "'^(max|(superuser_)?reserved)_connections$'");
          more; more = pgsql_conn_next(conn)) {
         const char *name = pgsql_conn_text(conn, "name");
 
         buf_reset(&value);
-        pgsql_effects_read(&session->paths, path, name, &value);
+        if (strstr(ocf_text(session->ocf, PGSQL_START_OPT), name) != NULL)
+            buf_printf(&value, "%s", pgsql_conn_text(conn, "passed"));
+        if (value.len == 0)
+            pgsql_effects_read(&session->paths, path, name, &value);
         count += atoi(buf_text(&value)) *
                  (strcmp(name, "max_connections") == 0 ? 1 : -1);
     }
@@ -283,7 +287,8 @@ static void warn_of_connections(const struct pgsql_session *session,
                    room = count_unreserved(session, path);
 
     if (connected >= room && room != count_unreserved(session, present))
-        printf("warning\tmax_connections leaves no room for a new client: %jd "
+        printf("warning\tThe limits on connections leave no room for a new "
+               "client: %jd "
                "are connected, and %jd connections are not reserved.\n",
                connected, room);
 }

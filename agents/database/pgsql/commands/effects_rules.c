@@ -271,8 +271,8 @@ static void name_hidden_rules(struct pgsql_conn *conn, const char *path,
                pgsql_conn_text(conn, "r"), pgsql_conn_text(conn, "e"));
 }
 
-/* An old file may have a rule twice in different spellings, or a wider one too. New rules are not searched:
- * the administrator intends them, and a load may replace thousands. */
+/* An old file may have a rule twice in different spellings, or a wider one too. Only admissions are named,
+ * and no new rule, which the administrator intends. */
 static void name_remaining_rules(struct pgsql_conn *conn, const char *path,
                                  const char *present)
 {
@@ -286,7 +286,8 @@ static void name_remaining_rules(struct pgsql_conn *conn, const char *path,
              "WHERE f IN (SELECT f FROM former)) SELECT " BOTH
              " FROM former r, LATERAL (SELECT * FROM kept WHERE " COVERS
              " ORDER BY n LIMIT 1) e WHERE r.f NOT IN (SELECT f FROM rule) AND "
-             "e.rejects = r.rejects ORDER BY r.n",
+             "NOT e.rejects AND NOT r.rejects AND NOT EXISTS (SELECT FROM rule "
+             "WHERE n < e.n AND " COVERS ") ORDER BY r.n",
              pgsql_conn_quote(path, quoted[0]),
              pgsql_conn_quote(present, quoted[1]));
          more && *pgsql_conn_text(conn, "r") != '\0';
