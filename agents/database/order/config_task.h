@@ -52,8 +52,8 @@ struct config_setting {
         warning;      /* a sentence: what the new value destroys or locks out */
     struct buf notes; /* whole lines for config-check */
     bool known, restarts, pending;
-    bool
-        rereads; /* the same value again makes the server read that file again */
+    /* The running value does not show that the new one is in force, as with a file that is read again. */
+    bool rereads;
 };
 
 void config_task_free_setting(struct config_setting *setting);

@@ -172,6 +172,9 @@ static int look(void *context, struct config_setting *setting)
          (!mysql_conn_exec(conn, "SET SESSION %s = NULL + 0.5e0",
                            setting->name) &&
           mysql_conn_errno(conn) == READ_ONLY));
+    /* On a standby, the running value is the agent's, and a promotion restores the one from the start. */
+    setting->rereads |= config_task_matches(
+        "@(event_scheduler|" MYSQL_TRUST ")", setting->name);
     /* A start would take any other word for OFF. */
     if (config_task_matches("@(" ONLY_FLAGS ")", setting->name) &&
         setting->value != NULL &&
