@@ -389,6 +389,37 @@ static void judge_compression(const struct mysql_session *session,
                    ocf_instance(session->ocf));
 }
 
+/* The server applies these settings to old tables too, even if their own options say otherwise. */
+static void judge_table_options(struct mysql_conn *conn,
+                                struct config_setting *setting)
+{
+    static const struct {
+        const char *name, *values, *which, *effect;
+    } rows[] = {
+        {"innodb_encrypt_tables", "@(f|fo*|2)",
+         "UPPER(create_options) LIKE '%ENCRYPTED_=_NO%'",
+         "makes ALTER TABLE, OPTIMIZE TABLE and the load of a dump fail for "
+         "these tables, until they have ENCRYPTED=DEFAULT"},
+        {"innodb_read_only_compressed", "@(on|1|true)",
+         "row_format = 'Compressed'",
+         "refuses all writes to these tables, until they have another "
+         "ROW_FORMAT"}};
+
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (strcmp(setting->name, rows[i].name) == 0 &&
+            config_task_matches(rows[i].values, setting->value) &&
+            mysql_conn_exec(
+                conn,
+                "SELECT GROUP_CONCAT(table_schema, '.', table_name ORDER BY "
+                "table_schema, table_name SEPARATOR ', ') AS names FROM "
+                "information_schema.tables WHERE engine = 'InnoDB' AND %s",
+                rows[i].which) &&
+            *mysql_conn_text(conn, "names") != '\0')
+            buf_printf(&setting->warning, "%s %s: %s.", setting->name,
+                       rows[i].effect, mysql_conn_text(conn, "names"));
+    }
+}
+
 /* If undo logs are left, a start keeps the old number, with only a line in its log. */
 static void judge_undo(struct mysql_conn *conn, struct config_setting *setting)
 {
@@ -629,6 +660,7 @@ static void judge_value(const struct mysql_session *session,
     judge_indexes(session->conn, setting);
     judge_keys(session->conn, setting);
     judge_compression(session, setting);
+    judge_table_options(session->conn, setting);
     judge_undo(session->conn, setting);
     judge_algorithm(session, setting);
     judge_replay(setting);
