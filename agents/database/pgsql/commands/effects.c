@@ -83,6 +83,12 @@ static const struct effect {
     {"max_replication_slots",
      ORIGINS " AND current_setting('server_version_num')::int < 180000",
      "is too low for the replication origins", true},
+    {"max_replication_slots",
+     "SELECT count(*) + 2 FROM pg_replication_slots WHERE NOT temporary AND "
+     "slot_name !~ '^hotwarm_' HAVING v::int BETWEEN 1 AND count(*) + 1",
+     "leaves too few slots for the agent, so a full copy of a standby can "
+     "fail. Set at least",
+     false},
     {"max_active_replication_origins", ORIGINS,
      "is too low for the replication origins", true},
     {"max_logical_replication_workers", SUBSCRIPTIONS("0"),
