@@ -277,6 +277,15 @@ static void warn(const struct redis_session *redis,
         buf_printf(&setting->warning,
                    "Without save and appendonly, a stop of all nodes loses the "
                    "writes since the last dump.");
+    if (strcmp(name, "proto-max-bulk-len") == 0 && setting->value != NULL &&
+        redis->info.keys > 0 &&
+        redis_config_bytes(value) < redis->info.dataset_bytes &&
+        redis_config_bytes(value) <
+            redis_config_bytes(buf_text(&setting->running)))
+        buf_printf(&setting->warning,
+                   "With a lower proto-max-bulk-len, commands such as GETBIT, "
+                   "SETBIT and APPEND fail on stored strings that are longer. "
+                   "redis-cli --bigkeys finds the longest.");
     if (strcmp(name, "tcp-backlog") == 0 && setting->value != NULL)
         config_task_judge_backlog(setting, redis->database->self);
     if (strcmp(name, "tls-auth-clients") == 0 &&
