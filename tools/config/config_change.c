@@ -268,8 +268,8 @@ int config_change_undo(struct config_change *change)
         if (code == COMMAND_GOOD && !change->no_restart &&
             CONFIG_IS(change, CONFIG_OF("restarted", node)) &&
             config_state_is_idle(order, node, false) &&
-            (code = restart_standby(order->call, order->resource, node)) ==
-                COMMAND_GOOD)
+            (code = restart_standby(order->call, order->resource, node,
+                                    false)) == COMMAND_GOOD)
             code = after_restart(change, node);
     }
     if (code == COMMAND_GOOD)

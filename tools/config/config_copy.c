@@ -4,6 +4,7 @@
 
 #include "tools/commands/move.h"
 #include "tools/config/config_plan.h"
+#include "tools/facts/defects.h"
 #include "tools/facts/group.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/reports.h"
@@ -17,6 +18,19 @@ static const char *const *copied_files(const struct order *order)
     static const char *const verbs[] = {"load", "settings", NULL};
 
     return tree_is(order->resource, "agent", "pgsql") ? verbs : verbs + 1;
+}
+
+/* The cause may be in a file that is not copied, and no waiting would then end it. */
+static bool is_unready(const struct order *order, const char *node)
+{
+    struct group group;
+
+    group_read_now(&group, order->call, order->name, false);
+    const bool is = defects_has(tree_find(group.tree, "members", "node", node),
+                                DEFECTS_UNREADY);
+
+    group_free(&group);
+    return is;
 }
 
 /* Included files and ALTER SYSTEM are not copied. */
@@ -46,6 +60,16 @@ static void note_uncopied(struct config_change *change)
                      "from the primary's:%s. To give all nodes one value, "
                      "type: hotwarm config %s set NAME=VALUE",
                      buf_text(&names), order->name);
+    const char *node = order_noted(order, CONFIG_COPY);
+    const json_t *defect = defects_find(
+        tree_find(group.tree, "members", "node", node), DEFECTS_UNREADY, 0);
+
+    if (defect != NULL)
+        cluster_note(change->result,
+                     "%s is still not ready to take over: %s. Files that the "
+                     "configuration includes or names are not copied. Compare "
+                     "those with the primary's, and then repeat this command.",
+                     node, tree_get_text(defect, "text"));
     buf_free(&names);
     group_free(&group);
     json_decref(found);
@@ -98,7 +122,8 @@ int config_copy_undo(struct config_change *change)
                 "if %s stays offline, add --running-only to undo", node);
     }
     if (change->no_restart || !config_state_is_idle(order, node, true) ||
-        restart_standby(order->call, order->resource, node) != COMMAND_GOOD)
+        restart_standby(order->call, order->resource, node, true) !=
+            COMMAND_GOOD)
         cluster_note(change->result,
                      "The server on %s has not restarted with its old files.",
                      node);
@@ -142,9 +167,12 @@ int config_copy_run(struct config_change *change, const char *node)
         return code;
     tree_string(change->result, "verdict", "unfinished");
     config_login_prepare(order, node, NULL);
+    const bool unready = is_unready(order, node);
+
     if (copy_files(change, node, true) == COMMAND_GOOD &&
         (change->no_restart ||
-         (restart_standby(order->call, order->resource, node) == COMMAND_GOOD &&
+         (restart_standby(order->call, order->resource, node, unready) ==
+              COMMAND_GOOD &&
           ORDER_TASK(order, node, "config-confirm", "", "settings") ==
               COMMAND_GOOD &&
           config_state_log_in(change, node, change->result) == COMMAND_GOOD))) {

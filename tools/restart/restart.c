@@ -101,13 +101,14 @@ int restart_in_turn(const struct call *call, const json_t *resource,
 }
 
 int restart_standby(const struct call *call, const json_t *resource,
-                    const char *node)
+                    const char *node, bool admits_unready)
 {
     text_plain("Restarting the standby on %s.", node);
     struct call ours;
-    const struct restart restart = borrow(call, &ours, resource);
+    struct restart restart = borrow(call, &ours, resource);
     int code = move_stop_once(call, resource, node, restart.timeout_s);
 
+    restart.admits_unready = admits_unready;
     ours.given[RESTART_OPTION_ALONE] = "";
     if (code == COMMAND_GOOD) {
         run_tool((const char *[]){"crm_resource", "--cleanup", "--resource",

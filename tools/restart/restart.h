@@ -22,9 +22,10 @@ struct restart_guide {
 int restart_in_turn(const struct call *call, const json_t *resource,
                     const struct restart_guide *guide);
 
-/* Starts a standby again, also a failed one. The caller checks that it can be spared. */
+/* Starts a standby again, also a failed one. The caller checks that it can be spared. With `admits_unready`,
+ * it does not wait for a standby that streams to be ready to take over. */
 int restart_standby(const struct call *call, const json_t *resource,
-                    const char *node);
+                    const char *node, bool admits_unready);
 
 /* Waits until all servers replicate. */
 int restart_await_all(const struct call *call, const json_t *resource);

@@ -21,6 +21,7 @@ struct restart {
     json_t *result;
     const json_t *planned; /* the database's tree when the plan was made */
     uint64_t timeout_s;
+    bool admits_unready; /* a restarted standby only has to stream */
     const struct restart_guide *guide; /* or NULL */
     struct order *logins;              /* for config_login.h; or NULL */
 };

@@ -81,7 +81,11 @@ int restart_steps_await(const struct restart *restart, const char *node)
             findings_add_diagnosis(now, SEVERITY_ERROR, group.name, member);
         if (move_is_interrupted())
             code = report_failure(COMMAND_FAILED, "interrupted");
-        else if (!restart_check_is_refused(now))
+        else if (!restart_check_is_refused(now) ||
+                 (restart->admits_unready &&
+                  tree_is(member, "health", "streaming") &&
+                  defects_has(member, DEFECTS_UNREADY) &&
+                  !defects_has(member, DEFECTS_UNSERVING | DEFECTS_UNSAFE)))
             code = COMMAND_GOOD;
         else if (tree_find(now, "findings", "rule", rules[MEMBER_FAILED].name))
             code = give_up(restart, now, COMMAND_FAILED);

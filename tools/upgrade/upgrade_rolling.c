@@ -268,8 +268,8 @@ static int find_left_behind(struct upgrade *upgrade, bool restarts, bool *found)
             continue;
         *found = true;
         if (restarts && code == COMMAND_GOOD &&
-            (code = restart_standby(order->call, order->resource, node)) ==
-                COMMAND_GOOD)
+            (code = restart_standby(order->call, order->resource, node,
+                                    false)) == COMMAND_GOOD)
             code = after_restart(upgrade, node);
     }
     group_free(&group);
