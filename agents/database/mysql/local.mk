@@ -26,6 +26,7 @@ driver_sources += \
 	agents/database/mysql/commands/handback.c agents/database/mysql/commands/handback.h \
 	agents/database/mysql/server/synonyms.h \
 	agents/database/mysql/commands/effects.c agents/database/mysql/commands/effects.h \
+	agents/database/mysql/commands/effects_tables.c agents/database/mysql/commands/effects_tables.h \
 	agents/database/mysql/commands/handshake.c agents/database/mysql/commands/handshake.h \
 	agents/database/mysql/commands/preview.c agents/database/mysql/commands/preview.h \
 	agents/database/mysql/commands/reconfigure.c agents/database/mysql/commands/reconfigure.h \

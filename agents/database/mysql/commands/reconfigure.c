@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "agents/database/mysql/commands/effects.h"
+#include "agents/database/mysql/commands/effects_tables.h"
 #include "agents/database/mysql/commands/handshake.h"
 #include "agents/database/mysql/commands/preview.h"
 #include "agents/database/mysql/commands/variable.h"
@@ -492,7 +493,7 @@ static bool has_fallen_back(struct mysql_conn *conn)
 static void report_tables(const struct mysql_session *session)
 {
     const struct mysql_conn *conn = session->conn;
-    const int rc = mysql_effects_open_tables(session);
+    const int rc = mysql_effects_tables_open(session);
     struct buf why = {0};
 
     if (rc == ETIMEDOUT)

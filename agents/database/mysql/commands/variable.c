@@ -306,3 +306,10 @@ int mysql_variable_set(void *session, const struct argv *words)
     argv_free(&later);
     return rc;
 }
+
+bool mysql_variable_turns_on(struct config_setting *setting, const char *name)
+{
+    return strcmp(setting->name, name) == 0 &&
+           config_task_matches("@(on|1|true)", setting->value) &&
+           strcmp(buf_text(&setting->running), "ON") != 0;
+}

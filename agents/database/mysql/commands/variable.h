@@ -16,6 +16,9 @@ uint64_t mysql_variable_unit_of(const char *value);
 /* Whether the server has at most rounded that size, as it does to whole blocks. False for any other text. */
 bool mysql_variable_is_near(const char *wanted, const char *got);
 
+/* Whether the setting has that name, and its new value switches it on. */
+bool mysql_variable_turns_on(struct config_setting *setting, const char *name);
+
 /* The `set` of config_task.h. The files must have the change already. It fails if the server keeps or
  * chooses another value, other than by rounding. */
 int mysql_variable_set(void *session, const struct argv *words);
