@@ -20,17 +20,22 @@ static const char *const *copied_files(const struct order *order)
     return tree_is(order->resource, "agent", "pgsql") ? verbs : verbs + 1;
 }
 
-/* The cause may be in a file that is not copied, and no waiting would then end it. */
-static bool is_unready(const struct order *order, const char *node)
+/* The cause may be in a file that is not copied. */
+static void note_unready(struct config_change *change, const char *node)
 {
     struct group group;
 
-    group_read_now(&group, order->call, order->name, false);
-    const bool is = defects_has(tree_find(group.tree, "members", "node", node),
-                                DEFECTS_UNREADY);
+    group_read_now(&group, change->order->call, change->order->name, false);
+    const json_t *defect = defects_find(
+        tree_find(group.tree, "members", "node", node), DEFECTS_UNREADY, 0);
 
+    if (defect != NULL)
+        cluster_note(change->result,
+                     "%s is not ready to take over: %s. Files that the "
+                     "configuration includes or names are not copied. Compare "
+                     "those with the primary's, and then repeat this command.",
+                     node, tree_get_text(defect, "text"));
     group_free(&group);
-    return is;
 }
 
 /* Included files and ALTER SYSTEM are not copied. */
@@ -60,16 +65,6 @@ static void note_uncopied(struct config_change *change)
                      "from the primary's:%s. To give all nodes one value, "
                      "type: hotwarm config %s set NAME=VALUE",
                      buf_text(&names), order->name);
-    const char *node = order_noted(order, CONFIG_COPY);
-    const json_t *defect = defects_find(
-        tree_find(group.tree, "members", "node", node), DEFECTS_UNREADY, 0);
-
-    if (defect != NULL)
-        cluster_note(change->result,
-                     "%s is still not ready to take over: %s. Files that the "
-                     "configuration includes or names are not copied. Compare "
-                     "those with the primary's, and then repeat this command.",
-                     node, tree_get_text(defect, "text"));
     buf_free(&names);
     group_free(&group);
     json_decref(found);
@@ -167,11 +162,9 @@ int config_copy_run(struct config_change *change, const char *node)
         return code;
     tree_string(change->result, "verdict", "unfinished");
     config_login_prepare(order, node, NULL);
-    const bool unready = is_unready(order, node);
-
     if (copy_files(change, node, true) == COMMAND_GOOD &&
         (change->no_restart ||
-         (restart_standby(order->call, order->resource, node, unready) ==
+         (restart_standby(order->call, order->resource, node, false) ==
               COMMAND_GOOD &&
           ORDER_TASK(order, node, "config-confirm", "", "settings") ==
               COMMAND_GOOD &&
@@ -180,7 +173,9 @@ int config_copy_run(struct config_change *change, const char *node)
             note_uncopied(change);
         return config_state_end(change, "done");
     }
-    if (!move_is_interrupted())
+    if (!move_is_interrupted()) {
+        note_unready(change, node);
         config_copy_undo(change);
+    }
     return COMMAND_FAILED;
 }
