@@ -10,6 +10,7 @@
 #include "agents/database/mysql/commands/handshake.h"
 #include "agents/database/mysql/commands/preview.h"
 #include "agents/database/mysql/commands/variable.h"
+#include "agents/database/mysql/replication/events.h"
 #include "agents/database/mysql/server/accepted.h"
 #include "agents/database/mysql/server/account.h"
 #include "agents/database/mysql/server/init_connect.h"
@@ -173,9 +174,10 @@ static int look(void *context, struct config_setting *setting)
          (!mysql_conn_exec(conn, "SET SESSION %s = NULL + 0.5e0",
                            setting->name) &&
           mysql_conn_errno(conn) == READ_ONLY));
-    /* On a standby, the running value is the agent's, and a promotion restores the one from the start. */
-    setting->rereads |= config_task_matches(
-        "@(event_scheduler|" MYSQL_TRUST ")", setting->name);
+    /* A promotion turns a paused scheduler on again. */
+    setting->rereads |=
+        strcmp(setting->name, "event_scheduler") == 0 &&
+        mysql_paths_has(session->ocf, MYSQL_IN_RUN, MYSQL_EVENTS_PAUSED);
     /* A start would take any other word for OFF. */
     if (config_task_matches("@(" ONLY_FLAGS ")", setting->name) &&
         setting->value != NULL &&

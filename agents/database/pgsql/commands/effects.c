@@ -84,8 +84,10 @@ static const struct effect {
      ORIGINS " AND current_setting('server_version_num')::int < 180000",
      "is too low for the replication origins", true},
     {"max_replication_slots",
-     "SELECT count(*) + 2 FROM pg_replication_slots WHERE NOT temporary AND "
-     "slot_name !~ '^hotwarm_' HAVING v::int BETWEEN 1 AND count(*) + 1",
+     "SELECT n FROM (SELECT greatest(count(*) FILTER (WHERE slot_name !~ "
+     "'^hotwarm_') + 2, count(*) + 1) AS n "
+     "FROM pg_replication_slots WHERE NOT temporary) s WHERE v::int BETWEEN 1 "
+     "AND n - 1",
      "leaves too few slots for the agent, so a full copy of a standby can "
      "fail. Set at least",
      false},
