@@ -21,20 +21,18 @@ static const char *const *copied_files(const struct order *order)
 }
 
 /* The cause may be in a file that is not copied. */
-static void note_unready(struct config_change *change, const char *node)
+static void explain_unready(const struct order *order, const char *node)
 {
     struct group group;
 
-    group_read_now(&group, change->order->call, change->order->name, false);
-    const json_t *defect = defects_find(
-        tree_find(group.tree, "members", "node", node), DEFECTS_UNREADY, 0);
-
-    if (defect != NULL)
-        cluster_note(change->result,
-                     "%s is not ready to take over: %s. Files that the "
-                     "configuration includes or names are not copied. Compare "
-                     "those with the primary's, and then repeat this command.",
-                     node, tree_get_text(defect, "text"));
+    group_read_now(&group, order->call, order->name, false);
+    if (defects_has(tree_find(group.tree, "members", "node", node),
+                    DEFECTS_UNREADY))
+        command_error(
+            "files that the configuration includes or names are not copied: "
+            "compare "
+            "those on %s with the primary's, and then repeat this command",
+            node);
     group_free(&group);
 }
 
@@ -174,7 +172,7 @@ int config_copy_run(struct config_change *change, const char *node)
         return config_state_end(change, "done");
     }
     if (!move_is_interrupted()) {
-        note_unready(change, node);
+        explain_unready(order, node);
         config_copy_undo(change);
     }
     return COMMAND_FAILED;
