@@ -415,7 +415,7 @@ static void judge_relay_space(struct mysql_conn *conn,
     if (strcmp(setting->name, "relay_log_space_limit") == 0 &&
         mysql_conn_is_mariadb(conn) && bytes_of(setting->value) > 0 &&
         bytes_of(setting->value) <
-            mysql_conn_count(conn, "SELECT @@max_binlog_size"))
+            (double)mysql_conn_count(conn, "SELECT @@max_binlog_size"))
         buf_printf(&setting->warning,
                    "The relay logs still grow to max_binlog_size, because the "
                    "server deletes only whole files. Lower that too, or leave "
