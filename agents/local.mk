@@ -75,6 +75,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/order/config_certificate.c agents/database/order/config_certificate.h \
 	agents/database/server/pem.c agents/database/server/pem.h \
 	agents/database/order/config_file.c agents/database/order/config_file.h \
+	agents/database/order/config_caution.c agents/database/order/config_caution.h \
 	agents/database/order/config_secret.c agents/database/order/config_secret.h \
 	agents/database/order/config_task.c agents/database/order/config_task.h \
 	agents/database/copy/copy_attempts.c agents/database/copy/copy_attempts.h \

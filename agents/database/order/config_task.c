@@ -486,6 +486,23 @@ static int try_values(struct job *job, const char *path, const char *text)
     return rc;
 }
 
+static int warn_of_cautions(struct job *job, const char *path,
+                            const char *const *words)
+{
+    struct buf warnings = {0};
+    int rc = 0;
+
+    for (; rc == 0 && !job->rules && *words != NULL; words++) {
+        if (config_caution_covers(job->driver->cautions,
+                                  take(job, *words)->name) &&
+            (rc = look(job, *words)) == 0)
+            job->driver->judge(job->context, path, &job->setting, &warnings);
+    }
+    fputs(buf_text(&warnings), stdout);
+    buf_free(&warnings);
+    return rc;
+}
+
 static int try_text(struct job *job, const char *text, const char *const *words)
 {
     char path[PATH_MAX + sizeof REHEARSAL];
@@ -497,6 +514,7 @@ static int try_text(struct job *job, const char *text, const char *const *words)
     const int rc = config_file_write_tried(&job->file, REHEARSAL, text) != 0 ||
                    job->driver->try_file(job->context, path,
                                          job->rules ? NULL : words) != 0 ||
+                   warn_of_cautions(job, path, words) != 0 ||
                    (job->names.count > 0 && try_values(job, path, text) != 0);
     config_file_write_tried(&job->file, REHEARSAL, NULL);
     return rc;

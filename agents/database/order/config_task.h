@@ -31,6 +31,7 @@
 #ifndef HOTWARM_AGENTS_DATABASE_ORDER_CONFIG_TASK_H
 #define HOTWARM_AGENTS_DATABASE_ORDER_CONFIG_TASK_H
 
+#include "agents/database/order/config_caution.h"
 #include "agents/database/order/config_file.h"
 #include "agents/database/order/order_task.h"
 
@@ -108,6 +109,12 @@ struct config_driver {
     /* Adds a line to `values` for each name: what a start with that copy would read, in any spelling. */
     int (*foresee)(void *context, const char *path, const struct argv *names,
                    struct argv *values);
+
+    /* The setting's rows of config_caution.h are judged by the value now, and the one that a start with that copy
+     * would read. `look` has seen the setting. */
+    const struct config_caution *cautions;
+    void (*judge)(void *context, const char *path,
+                  struct config_setting *setting, struct buf *warnings);
 
     /* Calls config_task_report for each check. */
     void (*log_in)(void *context, const char *const *words);

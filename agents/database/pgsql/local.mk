@@ -25,6 +25,7 @@ driver_sources += \
 	agents/database/pgsql/commands/effects.c agents/database/pgsql/commands/effects.h \
 	agents/database/pgsql/commands/effects_rules.c agents/database/pgsql/commands/effects_rules.h \
 	agents/database/pgsql/commands/handback.c agents/database/pgsql/commands/handback.h \
+	agents/database/pgsql/commands/cautions.def \
 	agents/database/pgsql/commands/reconfigure.c agents/database/pgsql/commands/reconfigure.h \
 	agents/database/pgsql/commands/upgrade.c agents/database/pgsql/commands/upgrade.h \
 	agents/database/pgsql/copy/backup.c agents/database/pgsql/copy/backup.h \

@@ -412,6 +412,34 @@ static int foresee(void *context, const char *path, const struct argv *names,
     return rc;
 }
 
+static const struct config_caution cautions[] = {
+#include "agents/database/mysql/commands/cautions.def"
+    {0}};
+
+/* The help spells a flag as TRUE, and none as words. It lacks the options of a plugin that was installed with SQL. */
+static void judge(void *context, const char *path,
+                  struct config_setting *setting, struct buf *warnings)
+{
+    const char *old = buf_text(&setting->running), *new = setting->value;
+    struct argv listed = {0};
+    char number[32];
+
+    mysql_preview_read(context, path, setting->name, &listed);
+    if (*listed.words[0] != '\0')
+        new = mysql_preview_is_value(listed.words[0]) ? listed.words[0] : "";
+    if (new != NULL && mysql_variable_unit_of(new) > 1) {
+        snprintf(number, sizeof number, "%.0f",
+                 atof(new) * (double)mysql_variable_unit_of(new));
+        new = number;
+    }
+    if (new != NULL && config_task_matches("@(on|off)", old) &&
+        config_task_matches("@(true|false|1|0)", new))
+        new = config_task_matches("@(true|1)", new) ? "ON" : "OFF";
+    config_caution_judge(cautions, setting->name, setting->known ? old : NULL,
+                         new, warnings);
+    argv_free(&listed);
+}
+
 /* A start lowers what the system does not grant, such as open files, with only a line in its log. */
 static int check_granted(struct mysql_conn *conn, const char *const *words)
 {
@@ -573,6 +601,8 @@ static int run(const struct order_call *call)
                                                 .look = look,
                                                 .try_file = try_file,
                                                 .foresee = foresee,
+                                                .cautions = cautions,
+                                                .judge = judge,
                                                 .log_in = log_in,
                                                 .set = mysql_variable_set,
                                                 .confirm = confirm};

@@ -266,6 +266,26 @@ static int foresee(void *context, const char *path, const struct argv *names,
     return rc;
 }
 
+static const struct config_caution cautions[] = {
+#include "agents/database/pgsql/commands/cautions.def"
+    {0}};
+
+/* The program knows no library's settings, so it prints them as the file spells them, and lacks their defaults. */
+static void judge(void *context, const char *path,
+                  struct config_setting *setting, struct buf *warnings)
+{
+    const struct pgsql_paths *paths = &((struct pgsql_session *)context)->paths;
+    const char *name = setting->name;
+    struct buf old = {0}, new = {0};
+    const bool was = pgsql_effects_read(paths, paths->config, name, &old) == 0,
+               will = pgsql_effects_read(paths, path, name, &new) == 0;
+
+    config_caution_judge(cautions, name, was ? buf_text(&old) : NULL,
+                         will ? buf_text(&new) : NULL, warnings);
+    buf_free(&old);
+    buf_free(&new);
+}
+
 static int reload(void *context)
 {
     const struct pgsql_paths *paths = &((struct pgsql_session *)context)->paths;
@@ -414,6 +434,8 @@ static int run(const struct order_call *call)
                                                 .look = look,
                                                 .try_file = try_file,
                                                 .foresee = foresee,
+                                                .cautions = cautions,
+                                                .judge = judge,
                                                 .log_in = log_in,
                                                 .reload = reload,
                                                 .confirm = confirm};

@@ -369,6 +369,32 @@ static int look(void *context, struct config_setting *setting)
     return 0;
 }
 
+static const struct config_caution cautions[] = {
+#include "agents/database/redis/commands/cautions.def"
+    {0}};
+
+/* The server prints a size in bytes, and does not tell its defaults. */
+static void judge(void *context, const char *path,
+                  struct config_setting *setting, struct buf *warnings)
+{
+    struct argv names = {0}, values = {0};
+    struct buf new = {0};
+
+    ARGV_ADD(&names, setting->name);
+    redis_file_check_foresee(context, path, &names, &values);
+    const char *line = values.words[0];
+
+    if (config_task_matches("+([0-9])[kmg]?(b) ", line))
+        buf_printf(&new, "%ju", (uintmax_t)redis_config_bytes(line));
+    else if (*line != '\0')
+        buf_printf(&new, "%.*s", (int)strlen(line) - 1, line);
+    config_caution_judge(cautions, setting->name, buf_text(&setting->running),
+                         *line != '\0' ? buf_text(&new) : NULL, warnings);
+    argv_free(&names);
+    argv_free(&values);
+    buf_free(&new);
+}
+
 /* In one command, because a new certificate fits only its own key. appendonly follows, so that its failure
  * does not hold up the others. */
 static int set(void *context, const struct argv *words)
@@ -463,6 +489,8 @@ static int run(const struct order_call *call)
         .look = look,
         .try_file = redis_file_check_try,
         .foresee = redis_file_check_foresee,
+        .cautions = cautions,
+        .judge = judge,
         .log_in = log_in,
         .prepare = redis_append_only_prepare,
         .set = set,

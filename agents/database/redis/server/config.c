@@ -280,7 +280,7 @@ uint64_t redis_config_bytes(const char *value)
     const char *found = *unit != '\0' ? strchr(units, *unit | 0x20) : NULL;
 
     for (const char *at = units; found != NULL && at <= found; at++)
-        bytes *= unit[1] != '\0' ? 1024 : 1000;
+        bytes *= (unit[1] | 0x20) == 'b' ? 1024 : 1000;
     return bytes;
 }
 
