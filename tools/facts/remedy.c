@@ -40,8 +40,7 @@ static const struct remedy {
      " Raise max_wal_senders on every node: a standby needs one connection, "
      "and a copy two."},
     {"pgsql", "all replication slots are in use",
-     " Raise max_replication_slots on every node, or drop a slot: a copy needs "
-     "one."},
+     " Raise max_replication_slots on every node, or drop a slot."},
     {"pgsql", "replication timeout",
      " Raise wal_sender_timeout on every node."},
 
