@@ -88,8 +88,7 @@ int restart_in_turn(const struct call *call, const json_t *resource,
     restart.guide = guide;
     int code = restart_check_is_refused(restart.result) ? refuse(restart.result)
                                                         : COMMAND_GOOD;
-    if (code == COMMAND_GOOD)
-        text_notes(group.cluster);
+    text_notes(group.cluster);
     if (code == COMMAND_GOOD && loses && guide != NULL && guide->asks &&
         !confirm_on_terminal(call, restart.name))
         code = COMMAND_UNSAFE;

@@ -44,6 +44,31 @@ static void add_standbys(const struct group *group, json_t *result,
     }
 }
 
+/* The restart may be what that standby needs, such as for a higher limit on the primary. */
+static void advise_leaving_out(const struct group *group, const json_t *result)
+{
+    const char *node = NULL, *top = tree_get_text(group->resource, "top");
+
+    TREE_EACH (finding, result, "findings") {
+        const json_t *member = tree_find(group->tree, "members", "node",
+                                         tree_get_text(finding, "node"));
+
+        if (member == NULL || member == group->primary ||
+            !tree_has(member, "health") || tree_get_flag(member, "sound") ||
+            rules_match(finding, SWITCHOVER_UNMANAGED) || node != NULL)
+            return;
+        node = tree_get_text(member, "node");
+    }
+    if (node != NULL && database_count_standbys(group, NULL).promotable > 0)
+        cluster_note(
+            group->cluster,
+            "If %s can recover only after this restart, leave it out: type pcs "
+            "resource ban %s %s --wait, and repeat this command with "
+            "--without-redundancy, and hotwarm config also with "
+            "--running-only. Then type: pcs resource clear %s %s",
+            node, top, node, top, node);
+}
+
 bool restart_plan_database(const struct group *group, const struct call *call,
                            json_t *result)
 {
@@ -51,7 +76,9 @@ bool restart_plan_database(const struct group *group, const struct call *call,
         tree_get_text(restart_check_choose_successor(group), "node");
 
     restart_check_servers(group, call, result);
-    if (!restart_check_is_refused(result))
+    if (restart_check_is_refused(result))
+        advise_leaving_out(group, result);
+    else
         move_check(group, call, result, to);
     json_object_del(result, "followers");
     if (restart_check_is_refused(result)) {
