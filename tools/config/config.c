@@ -307,6 +307,10 @@ static void print_verdict(const json_t *result)
                        "Yes: ", "This can be done. Nothing was changed.");
     else if (tree_is(result, "verdict", "refused"))
         text_paragraph(TEXT_BAD, "No: ", "Nothing was changed.");
+    else if (tree_is(result, "verdict", "done") && tree_has(result, "files") &&
+             !tree_has(result, "changes"))
+        text_paragraph(TEXT_GOOD, "Done: ", "The files of %s needed no change.",
+                       name);
     else if (tree_is(result, "verdict", "done"))
         text_paragraph(TEXT_GOOD,
                        "Done: ", "The configuration of %s is changed.", name);

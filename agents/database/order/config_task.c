@@ -437,9 +437,10 @@ static void check_setting(struct job *job, bool changed)
     if (*place != '\0' && (resets || !is_among(job->driver->additive, name)) &&
         (resets || !is_among(job->driver->classed, name)) &&
         (included || job->grouped))
-        printf("note\t%s is also set in %s, which %s counts.\n", name,
-               included ? place : "another section",
-               resets ? "still" : "no longer");
+        printf(
+            "note\t%s is also set in %s, which %s counts after this change.\n",
+            name, included ? place : "another section",
+            resets ? "still" : "no longer");
     if (!resets && config_task_matches("'*'", setting->value))
         printf("note\tThe quotes become part of the value of %s.\n", name);
     fputs(buf_text(&setting->notes), stdout);
