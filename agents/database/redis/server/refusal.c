@@ -1,5 +1,6 @@
 #include "agents/database/redis/server/refusal.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -63,15 +64,31 @@ static int line_length(const char *line)
     return (int)strcspn(line, "\r\n");
 }
 
-/* The line around `at`, without the process ID and time that precede "# " in the log. */
-static const char *message_of(const char *output, const char *at)
+/* The line around `at`, without the process ID and time that precede "# " in the log. With Valkey's other
+ * log formats, the message is the last field, in quotes. */
+static const char *message_of(const char *output, const char *at, int *len)
 {
-    const char *line = at, *mark;
+    static const char *const marks[] = {"\"message\":\"", " message=\"", " # "};
+    const char *line = at;
 
     while (line > output && line[-1] != '\n')
         line--;
-    mark = memmem(line, (size_t)(at - line) + 1, " # ", 3);
-    return mark != NULL ? mark + 3 : line;
+    *len = line_length(line);
+    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+        const char *mark =
+            memmem(line, (size_t)(at - line) + 1, marks[i], strlen(marks[i]));
+
+        if (mark == NULL)
+            continue;
+        line = mark + strlen(marks[i]);
+        *len = line_length(line);
+        const char *end = memrchr(line, '"', (size_t)*len);
+
+        if (line[-1] == '"' && end != NULL)
+            *len = (int)(end - line);
+        break;
+    }
+    return line;
 }
 
 /* Whether the server did not get as far as to recognize the line's first word. That word may
@@ -144,9 +161,12 @@ bool redis_refusal_explain(const char *output, char *why, size_t size)
         at = strstr(output, causes[i].phrase);
         if (at == NULL)
             continue;
-        at = causes[i].advice != NULL ? causes[i].advice
-                                      : message_of(output, at);
-        snprintf(why, size, "%s: %.*s", causes[i].setting, line_length(at), at);
+        const char *text = causes[i].advice;
+        int len = INT_MAX;
+
+        if (text == NULL)
+            text = message_of(output, at, &len);
+        snprintf(why, size, "%s: %.*s", causes[i].setting, len, text);
         return true;
     }
     return false;

@@ -79,8 +79,11 @@ static enum last_good reject(struct redis_rehearsal *rehearsal,
     char place[PLACE_BYTES];
 
     find_place(rehearsal, directive, evidence, place);
-    snprintf(rehearsal->fault, sizeof rehearsal->fault, "%s: %.110s", place,
-             why);
+    char *fault = rehearsal->fault;
+    const size_t size = sizeof rehearsal->fault;
+
+    if ((size_t)snprintf(fault, size, "%s: %s", place, why) >= size)
+        strcpy(memrchr(fault, ' ', size - strlen(" ...")), " ...");
     return LAST_GOOD_REJECTED;
 }
 
