@@ -5,13 +5,19 @@
 
 #include "agents/database/report/settings.h"
 
-/* Older files have the first spelling, which the server still accepts. */
-static const char *const old_names[][2] = {
+/* A server accepts both spellings if it knows the first. All servers know the second. */
+static const char *const aliases[][2] = {
     {"slave", "replica"},
     {"ziplist", "listpack"},
-    {"lua-time-limit", "busy-reply-threshold"}};
+    {"lua-time-limit", "busy-reply-threshold"},
+    {"server-cpulist", "server_cpulist"},
+    {"bio-cpulist", "bio_cpulist"},
+    {"bgsave-cpulist", "bgsave_cpulist"},
+    {"aof-rewrite-cpulist", "aof_rewrite_cpulist"},
+    {"commandlog-execution-slower-than", "slowlog-log-slower-than"},
+    {"commandlog-slow-execution-max-len", "slowlog-max-len"}};
 
-enum { OLD_NAMES = sizeof old_names / sizeof old_names[0] };
+enum { ALIASES = sizeof aliases / sizeof aliases[0] };
 
 static bool respell(const char *name, const char *from, const char *to,
                     char other[CONFIG_NAME_BYTES])
@@ -30,8 +36,8 @@ void redis_spelling_name_of(const char *line, char name[CONFIG_NAME_BYTES])
 
     config_task_name_of(line, given);
     memcpy(name, given, sizeof given);
-    for (size_t i = 0; i < OLD_NAMES; i++)
-        respell(given, old_names[i][0], old_names[i][1], name);
+    for (size_t i = 0; i < ALIASES; i++)
+        respell(given, aliases[i][0], aliases[i][1], name);
 }
 
 void redis_spelling_note_applied(const struct ocf *ocf, const char *name)
@@ -39,8 +45,8 @@ void redis_spelling_note_applied(const struct ocf *ocf, const char *name)
     char old[CONFIG_NAME_BYTES];
 
     settings_note_applied(ocf, name);
-    for (size_t i = 0; i < OLD_NAMES; i++) {
-        if (respell(name, old_names[i][1], old_names[i][0], old))
+    for (size_t i = 0; i < ALIASES; i++) {
+        if (respell(name, aliases[i][1], aliases[i][0], old))
             settings_note_applied(ocf, old);
     }
 }

@@ -4,7 +4,7 @@
 
 #include "agents/database/order/config_task.h"
 
-/* The present name of the setting on that line. */
+/* The setting on that line, by the one name that the agent uses for it. */
 void redis_spelling_name_of(const char *line, char name[CONFIG_NAME_BYTES]);
 
 /* As settings_note_applied, for each of the setting's names. */
