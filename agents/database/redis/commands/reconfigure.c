@@ -7,6 +7,7 @@
 #include "agents/common/runfile.h"
 #include "agents/database/order/config_certificate.h"
 #include "agents/database/redis/commands/append_only.h"
+#include "agents/database/redis/commands/caution.h"
 #include "agents/database/redis/commands/file_check.h"
 #include "agents/database/redis/commands/spelling.h"
 #include "agents/database/redis/report/accounts.h"
@@ -29,6 +30,9 @@ static const char AGENTS[] = "@(" OVERRIDDEN "|?(tls-)port|cluster-enabled)";
 /* CONFIG REWRITE writes these lines. */
 static const char UNCOPIED[] =
     "@(" OVERRIDDEN "|user hotwarm-@(agent|standby-*([! ]))) *";
+
+/* CONFIG SET leaves a standby's link as it is, and on its old port. It can only turn the histograms off. */
+static const char STARTING[] = "@(tls-replication|key-memory-histograms)";
 
 static const char CLASSED[] = "client-output-buffer-limit";
 
@@ -255,12 +259,6 @@ static void warn(const struct redis_session *redis,
     const char *name = setting->name,
                *value = setting->value != NULL ? setting->value : "";
 
-    if (strcmp(name, "appendonly") == 0 && redis->info.aof_enabled &&
-        strcasecmp(value, "yes") != 0)
-        buf_printf(
-            &setting->warning,
-            "Without appendonly, a power cut of all nodes loses the "
-            "writes since the last dump. Without save rules, so does a stop.");
     if (strcmp(name, "aof-use-rdb-preamble") == 0 &&
         strcasecmp(value, "no") == 0)
         warn_of_modules(redis, setting);
@@ -272,11 +270,6 @@ static void warn(const struct redis_session *redis,
                    "take more memory than %s has room.",
                    redis->database->self, name,
                    redis->config.values[REDIS_SET_DIR]);
-    if (strcmp(name, "save") == 0 && setting->value != NULL && *value == '\0' &&
-        !redis->info.aof_enabled)
-        buf_printf(&setting->warning,
-                   "Without save and appendonly, a stop of all nodes loses the "
-                   "writes since the last dump.");
     if (strcmp(name, "proto-max-bulk-len") == 0 && setting->value != NULL &&
         redis->info.keys > 0 &&
         redis_config_bytes(value) < redis->info.dataset_bytes &&
@@ -288,14 +281,6 @@ static void warn(const struct redis_session *redis,
                    "redis-cli --bigkeys finds the longest.");
     if (strcmp(name, "tcp-backlog") == 0 && setting->value != NULL)
         config_task_judge_backlog(setting, redis->database->self);
-    if (strcmp(name, "tls-auth-clients") == 0 &&
-        config_task_matches("?(yes)", value))
-        buf_printf(&setting->warning,
-                   "tls-auth-clients locks out clients without a certificate.");
-    if (config_task_matches("tls-@(protocols|ciphers?(uites))", name) &&
-        *value != '\0')
-        buf_printf(&setting->warning,
-                   "%s locks out clients that support none of these.", name);
     if (strcmp(name, "unixsocketperm") == 0 && *value != '\0' &&
         (strtoul(buf_text(&setting->running), NULL, 8) &
          ~strtoul(value, NULL, 8) & 022) != 0)
@@ -337,12 +322,11 @@ static int look(void *context, struct config_setting *setting)
         buf_printf(&setting->running, "%s", reply->element[1]->str);
     setting->rereads = config_task_matches("tls-*-file", name);
     /* It refuses a name that is given twice, unless it has refused it as immutable. Only a start
-     * knows a default. But a restart must not change appendonly (persistence.h). CONFIG SET leaves a
-     * standby's link as it is, and on its old port. */
+     * knows a default. But a restart must not change appendonly (persistence.h). */
     REDIS_COMMAND(redis->conn, "CONFIG", "SET", name, "", name, "");
     setting->restarts =
         *name != '\0' && strcmp(name, "appendonly") != 0 &&
-        (setting->value == NULL || strcmp(name, "tls-replication") == 0 ||
+        (setting->value == NULL || config_task_matches(STARTING, name) ||
          strstr(redis->conn->error, "duplicate") == NULL);
     if (config_task_matches(AGENTS, name))
         refuse_agents(redis, setting);
@@ -367,32 +351,6 @@ static int look(void *context, struct config_setting *setting)
     warn(redis, setting);
     argv_free(&lines);
     return 0;
-}
-
-static const struct config_caution cautions[] = {
-#include "agents/database/redis/commands/cautions.def"
-    {0}};
-
-/* The server prints a size in bytes, and does not tell its defaults. */
-static void judge(void *context, const char *path,
-                  struct config_setting *setting, struct buf *warnings)
-{
-    struct argv names = {0}, values = {0};
-    struct buf new = {0};
-
-    ARGV_ADD(&names, setting->name);
-    redis_file_check_foresee(context, path, &names, &values);
-    const char *line = values.words[0];
-
-    if (config_task_matches("+([0-9])[kmg]?(b) ", line))
-        buf_printf(&new, "%ju", (uintmax_t)redis_config_bytes(line));
-    else if (*line != '\0')
-        buf_printf(&new, "%.*s", (int)strlen(line) - 1, line);
-    config_caution_judge(cautions, setting->name, buf_text(&setting->running),
-                         *line != '\0' ? buf_text(&new) : NULL, warnings);
-    argv_free(&names);
-    argv_free(&values);
-    buf_free(&new);
 }
 
 /* In one command, because a new certificate fits only its own key. appendonly follows, so that its failure
@@ -489,8 +447,8 @@ static int run(const struct order_call *call)
         .look = look,
         .try_file = redis_file_check_try,
         .foresee = redis_file_check_foresee,
-        .cautions = cautions,
-        .judge = judge,
+        .cautions = redis_caution_rows,
+        .judge = redis_caution_judge,
         .log_in = log_in,
         .prepare = redis_append_only_prepare,
         .set = set,
