@@ -33,6 +33,17 @@
 #define LACKS(names, found)                                                    \
     "SELECT n FROM " names                                                     \
     " n WHERE n <> '' AND NOT EXISTS (SELECT FROM " found ")"
+#define PRELOADS(name)                                                         \
+    {                                                                          \
+        name,                                                                  \
+            "SELECT regexp_split_to_table(current_setting('" name              \
+            "'), '[\", ]+') EXCEPT SELECT regexp_split_to_table(v || ',', "    \
+            "'[\", ]+')",                                                      \
+            "no longer loads", false                                           \
+    }
+#define DELAYS                                                                 \
+    "is meant for debuggers, and can make a server count as failed, because "  \
+    "the agent's logins also wait"
 #define TABLESPACE "pg_tablespace WHERE lower(spcname) = lower(n)"
 #define IGNORED "names a tablespace that is ignored until it exists"
 #define NOT_HERE "makes statements fail in each database that lacks"
@@ -72,10 +83,26 @@ static const struct effect {
      LACKS("regexp_replace(v, '^.*[.]|\"', '', 'g')",
            "pg_ts_config WHERE lower(cfgname) = lower(n)"),
      NOT_HERE, false},
-    {"default_transaction_isolation", "SELECT v WHERE v = 'serializable'",
-     "makes every query on a standby fail, unless its client chooses another "
-     "level than",
+    {"default_text_search_config",
+     "SELECT datname FROM pg_database WHERE oid >= 16384 AND NOT datistemplate "
+     "OR datname = current_database() AND EXISTS (SELECT FROM pg_attribute "
+     "WHERE atttypid = 'tsvector'::regtype)",
+     "changes the words that to_tsvector() and to_tsquery() produce, so "
+     "searches can miss the rows of earlier vectors. Recompute any in these "
+     "databases",
      false},
+    {"client_encoding",
+     "SELECT datname FROM pg_database WHERE datallowconn AND v <> 'SQL_ASCII' "
+     "AND encoding NOT IN (0, pg_char_to_encoding(v))",
+     "garbles or refuses the text of clients that choose no encoding, and send "
+     "that of their database, in",
+     false},
+    {"pre_auth_delay", "SELECT v || ' s' WHERE v::int > 0", DELAYS, true},
+    {"post_auth_delay", "SELECT v || ' s' WHERE v::int > 0", DELAYS, true},
+    {"db_user_namespace", "SELECT session_user WHERE v::bool",
+     "appends the database to the name in each login, and so locks out the "
+     "standbys and the agent's role",
+     true},
     {"max_prepared_transactions",
      "SELECT gid FROM pg_prepared_xacts WHERE v::int < (SELECT count(*) FROM "
      "pg_prepared_xacts)",
@@ -102,19 +129,15 @@ static const struct effect {
      "pg_is_in_recovery() AND v::int >= 0 THEN pg_current_wal_lsn() - "
      "restart_lsn > v::numeric * 1048576 END",
      "can invalidate these slots at the next checkpoint", false},
-    {"track_commit_timestamp",
-     "SELECT 'pg_xact_commit_timestamp()' WHERE NOT v::bool AND "
-     "current_setting('track_commit_timestamp')::bool",
-     "= off deletes the times of all past commits, which this function returns",
+    {"output_plugin_libraries",
+     "SELECT slot_name FROM pg_replication_slots WHERE plugin <> ALL "
+     "(regexp_split_to_array(v, '[\", ]+'))",
+     "lacks the plugins of these slots, whose consumers then fail unless their "
+     "roles have another list",
      false},
-    {"log_filename", "SELECT v WHERE v ~ '%.*/'",
-     "names directories by time, and no server starts unless you have created "
-     "the current one",
-     false},
-    {"shared_preload_libraries",
-     "SELECT regexp_split_to_table(current_setting('shared_preload_libraries'"
-     "), '[\", ]+') EXCEPT SELECT regexp_split_to_table(v || ',', '[\", ]+')",
-     "no longer loads", false},
+    PRELOADS("shared_preload_libraries"),
+    PRELOADS("session_preload_libraries"),
+    PRELOADS("local_preload_libraries"),
     {"unix_socket_permissions",
      "SELECT DISTINCT usename FROM pg_stat_activity WHERE client_port = -1 AND "
      "usesysid <> 10 AND usename <> session_user AND usename !~ '^hotwarm' AND "
@@ -367,6 +390,53 @@ bool pgsql_effects_tls_needs_start(const struct pgsql_session *session,
     free(quoted);
     buf_free(&key);
     return !plain;
+}
+
+/* The settings that match `names` and `value` do nothing while `other` matches `idle`. */
+static const struct need {
+    const char *names, *value, *other, *idle, *lack;
+} needs[] = {
+    {"log_@(directory|filename|file_mode|rotation_*|truncate_on_rotation)", "*",
+     "logging_collector", "off", "is off"},
+    {"log_destination", "*@(csv|json)log*", "logging_collector", "off",
+     "is off"},
+    {"syslog_*", "*", "log_destination", "!(*syslog*)", "lacks syslog"},
+    {"log_statement_sample_rate", "*", "log_min_duration_sample", "-1",
+     "is -1"},
+    {"archive_@(command|library)", "?*", "archive_mode", "off", "is off"},
+    {"ssl_*", "?*", "ssl", "off", "is off"},
+    {"ssl_crl_*", "?*", "ssl_ca_file", "", "is empty"},
+    {"autovacuum", "on", "track_counts", "off", "is off"},
+    {"sync_replication_slots", "on", "hot_standby_feedback", "off", "is off"},
+    {"sync_replication_slots", "on", "wal_level", "replica", "is replica"},
+    {"wal_summary_keep_time", "*", "summarize_wal", "off", "is off"},
+    {"io_workers", "*", "io_method", "!(worker)", "is not worker"}};
+
+/* It is only a note, because the other setting often follows in a second command. The command line overrides the file. */
+void pgsql_effects_note_needs(const struct pgsql_session *session,
+                              const char *path, const char *const *words)
+{
+    const struct pgsql_paths *paths = &session->paths;
+    char name[CONFIG_NAME_BYTES];
+
+    for (; *words != NULL; words++) {
+        if (strchr(*words, '=') == NULL)
+            continue;
+        snprintf(name, sizeof name, "%.*s", (int)strcspn(*words, "="), *words);
+        for (size_t i = 0; i < sizeof needs / sizeof needs[0]; i++) {
+            const struct need *need = &needs[i];
+
+            if (config_task_matches(need->names, name) &&
+                will_be(paths, path, name, need->value) &&
+                will_be(paths, path, need->other, need->idle) &&
+                !PGSQL_CONN_HOLDS(session->conn,
+                                  "(SELECT source FROM pg_settings WHERE name "
+                                  "= '%s') = 'command line'",
+                                  need->other))
+                printf("note\tThe new %s does not work while %s %s.\n", name,
+                       need->other, need->lack);
+        }
+    }
 }
 
 void pgsql_effects_warn_of_lists(const struct pgsql_paths *paths,

@@ -141,6 +141,31 @@ static void note_own_values(struct pgsql_conn *conn, const char *quoted_name,
                    setting->name, pgsql_conn_text(conn, "list"));
 }
 
+/* These have no row in cautions.def, because pgsql_effects_read may not get the file's value. */
+static void warn_of_unreadable(struct config_setting *setting)
+{
+    const char *name = setting->name, *value = setting->value;
+
+    if (strcmp(name, "wal_receiver_timeout") == 0)
+        buf_printf(
+            &setting->warning,
+            "wal_receiver_timeout counts only for the primary's "
+            "subscriptions. The agent keeps it at 10 s on the standbys.");
+    else if (value != NULL &&
+             config_task_matches(
+                 "transaction_@(isolation|read_only|deferrable)", name))
+        buf_printf(&setting->warning,
+                   "%s has no effect in a file, because each transaction takes "
+                   "it from default_%s.",
+                   name, name);
+    else if (value != NULL && strcmp(name, "log_min_messages") == 0 &&
+             config_task_matches("debug*", value))
+        buf_printf(&setting->warning,
+                   "%s writes the debugging messages of all processes to the "
+                   "log, which can fill its disk.",
+                   name);
+}
+
 static int look(void *context, struct config_setting *setting)
 {
     struct pgsql_session *session = context;
@@ -170,11 +195,7 @@ static int look(void *context, struct config_setting *setting)
                    strstr(value, "pgbackrest") == NULL))
         buf_printf(&setting->notes,
                    "note\tWithout the present %s, backups will fail.\n", name);
-    if (strcmp(name, "wal_receiver_timeout") == 0)
-        buf_printf(
-            &setting->warning,
-            "wal_receiver_timeout counts only for the primary's "
-            "subscriptions. The agent keeps it at 10 s on the standbys.");
+    warn_of_unreadable(setting);
     setting->rereads = config_task_matches("ssl_@(cert|crl)_file", name);
     if (setting->rereads && value != NULL)
         config_certificate_warn(session->paths.data, value,
@@ -238,6 +259,8 @@ static int try_file(void *context, const char *path, const char *const *words)
     argv_free(&argv);
     if (rc != 0 || session->conn == NULL)
         return rc;
+    if (words != NULL)
+        pgsql_effects_note_needs(session, path, words);
     if (tls)
         pgsql_effects_warn_of_lists(paths, path);
     if (tls && pgsql_effects_tls_needs_start(session, path))
