@@ -178,7 +178,10 @@ int pgsql_effects_read(const struct pgsql_paths *paths, const char *path,
     struct argv argv = {0};
 
     argv_add(&argv, "%s/postgres", paths->bin);
-    ARGV_ADD(&argv, "-C", name, "-D", paths->data, "--log-min-messages=fatal");
+    ARGV_ADD(&argv, "-C", name, "-D", paths->data);
+    /* The program calls a library's setting unknown if the file lacks it. */
+    argv_add(&argv, "--log-min-messages=%s",
+             strchr(name, '.') != NULL ? "panic" : "fatal");
     argv_add(&argv, "--config-file=%s", path);
     argv_add(&argv, "--data-directory=%s", paths->data);
     const int rc = config_file_capture(
