@@ -353,8 +353,9 @@ static struct mysql_conn *begin_session(struct mysql_conn *conn,
     static const char limits[] =
         "SET SESSION sql_select_limit=~0, max_join_size=~0, "
         "tmp_table_size=64<<20, max_heap_table_size=64<<20, "
-        "group_concat_max_len=1<<20, wait_timeout=28800 "
-        "/*M! , max_session_mem_used=1<<62, sql_log_off=1, slow_query_log=0 */";
+        "group_concat_max_len=1<<20, wait_timeout=28800, max_error_count=64 "
+        "/*M! , max_session_mem_used=1<<62, sql_log_off=1, slow_query_log=0, "
+        "tmp_disk_table_size=~0, default_regex_flags='' */";
 
     if (conn == NULL ||
         (mysql_conn_exec(conn,
