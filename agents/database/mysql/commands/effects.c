@@ -38,7 +38,8 @@ static const char DURABLE[] =
 /* The server might start, but without its data or its logs. */
 static const char OF_DATA[] =
     "@(@(log_bin|relay_log)?(_index|_basename)|innodb_@(*_dir|undo_directory|"
-    "data_file_path|page_size|force_recovery|read_only)|aria_log_dir_path|"
+    "data_file_path|page_size|force_recovery|read_only)|aria_@(log_dir_path|"
+    "block_size)|ignore_builtin_innodb|relay_log_info_file|"
     "lower_case_table_names)";
 
 #define SIZE ":+([0-9])?([kmg])"
@@ -215,15 +216,17 @@ static void judge_access(struct mysql_conn *conn,
     const int number = atoi(setting->value);
     char which[512];
 
-    if (mysql_variable_turns_on(setting, "require_secure_transport")) {
-        if (mariadb && mysql_conn_count(conn, "SELECT @@have_ssl <> 'YES'") > 0)
-            buf_printf(&setting->refusal,
-                       "would lock out all clients and standbys, because the "
-                       "server has no certificate: first set ssl_cert and "
-                       "ssl_key");
-        buf_printf(&setting->warning,
-                   "require_secure_transport locks out clients without TLS.");
-    }
+    if (mysql_variable_turns_on(setting, "require_secure_transport") &&
+        mariadb && mysql_conn_count(conn, "SELECT @@have_ssl <> 'YES'") > 0)
+        buf_printf(&setting->refusal,
+                   "would lock out all clients and standbys, because the "
+                   "server has no certificate: first set ssl_cert and "
+                   "ssl_key");
+    if (strcmp(setting->name, "thread_handling") == 0 &&
+        config_task_matches("@(n*|1)", setting->value))
+        buf_printf(&setting->refusal,
+                   "would serve one connection at a time, so a client or a "
+                   "standby would lock out all others");
     if (config_task_matches("@(tls_version|tls_ciphersuites|ssl_cipher)",
                             setting->name) &&
         mysql_preview_is_value(setting->value))
@@ -277,16 +280,8 @@ static void judge_access(struct mysql_conn *conn,
 static void judge_losses(struct mysql_conn *conn,
                          struct config_setting *setting)
 {
-    const double wanted = atof(setting->value),
-                 present = atof(buf_text(&setting->running));
+    const double wanted = atof(setting->value);
 
-    if (config_task_matches("@(binlog_expire_logs_seconds|expire_logs_days)",
-                            setting->name) &&
-        wanted > 0 && (present <= 0 || wanted < present))
-        buf_printf(&setting->warning,
-                   "%s deletes older binary logs, which a restore to a point "
-                   "in time may need.",
-                   setting->name);
     if (strcmp(setting->name, "plugin_load") == 0)
         buf_printf(&setting->warning,
                    "plugin_load cancels all earlier lines that load plugins. "
@@ -319,7 +314,12 @@ static void judge_replay(struct config_setting *setting)
         {"slave_run_triggers_for_rbr", "@(e*|3)",
          "repeat what the primary's triggers have done", "NO"},
         {"replicate_events_marked_for_skip", "@(f*|1|2)", "miss writes",
-         "REPLICATE"}};
+         "REPLICATE"},
+        {"slave_max_statement_time", "*[1-9]*",
+         "stop at a write that takes longer", "0"},
+        {"binlog_error_action", "@(i*|0)",
+         "miss all writes after an error in the primary's binary log",
+         "ABORT_SERVER"}};
 
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         if (strcmp(setting->name, rows[i].name) == 0 &&
@@ -451,17 +451,12 @@ static void judge_time_limit(struct config_setting *setting)
     const bool in_ms = strcmp(setting->name, "max_execution_time") == 0;
     const double ms = atof(setting->value) * (in_ms ? 1 : 1000);
 
-    if (ms <= 0 || (!in_ms && strcmp(setting->name, "max_statement_time") != 0))
-        return;
-    if (ms < 10)
+    if (ms > 0 && ms < 10 &&
+        (in_ms || strcmp(setting->name, "max_statement_time") == 0))
         buf_printf(
             &setting->refusal,
             "would be %g ms, which is too short for any client: give it in %s",
             ms, in_ms ? "milliseconds" : "seconds");
-    else if (ms < 1000)
-        buf_printf(&setting->warning,
-                   "%s ends all that takes longer than %g ms.", setting->name,
-                   ms);
 }
 
 /* A server without data finds none of these errors. */
@@ -569,6 +564,10 @@ void mysql_effects_judge(const struct mysql_session *session,
         buf_printf(&setting->refusal,
                    "is set by the agent for each node's role: to keep clients "
                    "from writing, revoke their privileges on the primary");
+    else if (strcmp(setting->name, "version") == 0 && setting->value != NULL)
+        buf_printf(&setting->refusal,
+                   "is not allowed, because the agent tells the kind of server "
+                   "and its features by it");
     else if (mysql_param_is_semi(session->ocf) &&
              config_task_matches(DURABLE, setting->name))
         config_task_refuse_durable(setting, session->ocf, "sync");

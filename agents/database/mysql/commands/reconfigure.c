@@ -11,6 +11,7 @@
 #include "agents/database/mysql/commands/preview.h"
 #include "agents/database/mysql/commands/variable.h"
 #include "agents/database/mysql/replication/events.h"
+#include "agents/database/mysql/role/logging.h"
 #include "agents/database/mysql/server/accepted.h"
 #include "agents/database/mysql/server/account.h"
 #include "agents/database/mysql/server/init_connect.h"
@@ -29,18 +30,20 @@ static const char GROUPS[] =
 static const char AT_START[] =
     "@(slave_*|replica_*|init_@(slave|replica)|binlog_format|"
     "event_scheduler|" MYSQL_TRUST
-    "|innodb_buffer_pool_size|ssl_*|tls_*|plugin_load?(_add))";
+    "|old|innodb_buffer_pool_size|ssl_*|tls_*|plugin_load?(_add))";
 
-/* They shape new tables, and the binary log does not carry them. After SET GLOBAL, a standby's replication
+/* They shape new tables or accounts, and the binary log does not carry them. After SET GLOBAL, a standby's replication
  * threads and the primary's open sessions would keep the old value. */
 static const char OF_TABLES[] =
-    "@(?(default_|enforce_)storage_engine|alter_algorithm|old_mode|innodb_@("
+    "@(?(default_|enforce_)storage_engine|alter_algorithm|old_@(mode|"
+    "alter_table|passwords)|div_precision_increment|mhnsw_default_*|innodb_@("
     "strict_mode|compression_default|default_encryption_key_id|ft_@(enable_"
     "stopword|user_stopword_table)))";
 
-/* A start derives their defaults from other settings, and SET GLOBAL = DEFAULT does not. */
+/* A start derives their defaults from other settings, or has the agent's, and SET GLOBAL = DEFAULT does not. */
 static const char DERIVED[] = "@(@(thread|host)_cache_size|table_definition_"
-                              "cache|innodb_io_capacity_max)";
+                              "cache|innodb_io_capacity_max|"
+                              "extra_max_connections)";
 
 /* A start lowers them to the system's limit, and never rounds them. */
 static const char OF_FILES[] =
@@ -421,12 +424,18 @@ static void judge(void *context, const char *path,
                   struct config_setting *setting, struct buf *warnings)
 {
     const char *old = buf_text(&setting->running), *new = setting->value;
+    const char *agents = mysql_logging_default(
+        ((struct mysql_session *)context)->ocf, setting->name);
     struct argv listed = {0};
     char number[32];
 
     mysql_preview_read(context, path, setting->name, &listed);
     if (*listed.words[0] != '\0')
         new = mysql_preview_is_value(listed.words[0]) ? listed.words[0] : "";
+    /* The help has the server's own default. */
+    if (setting->value == NULL && agents != NULL &&
+        new != NULL &&config_task_matches("@(+([0.])|mixed)", new))
+        new = agents;
     if (new != NULL && mysql_variable_unit_of(new) > 1) {
         snprintf(number, sizeof number, "%.0f",
                  atof(new) * (double)mysql_variable_unit_of(new));

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agents/database/mysql/commands/preview.h"
+#include "agents/database/mysql/role/logging.h"
 #include "agents/database/mysql/server/config.h"
 #include "agents/database/mysql/server/option_files.h"
 #include "agents/database/mysql/server/paths.h"
@@ -242,6 +243,8 @@ static int set_one(const struct mysql_session *session, const char *word,
     }
     if (remaining.count > 0)
         value = remaining.words[0];
+    else if (value == NULL)
+        value = mysql_logging_default(session->ocf, name);
     const bool audited = is_auditing(conn, name);
 
     buf_printf(&before, "%s", show(conn, name));

@@ -58,6 +58,20 @@ void mysql_logging_add_options(const struct ocf *ocf, bool mysql,
         argv_add(argv, "--binlog-expire-logs-seconds=%d", EXPIRY_S);
 }
 
+const char *mysql_logging_default(const struct ocf *ocf, const char *name)
+{
+    static char number[16];
+    const bool days = strcmp(name, "expire_logs_days") == 0;
+
+    if (strcmp(name, "binlog_format") == 0)
+        return "ROW";
+    if ((!days && strcmp(name, "binlog_expire_logs_seconds") != 0) ||
+        !mysql_paths_has(ocf, MYSQL_IN_DATA, EXPIRES))
+        return NULL;
+    snprintf(number, sizeof number, "%d", EXPIRY_S / (days ? 24 * 3600 : 1));
+    return number;
+}
+
 static void note_defaults(const struct ocf *ocf, struct mysql_conn *conn)
 {
     char value[MYSQL_PATH_BYTES];

@@ -29,6 +29,9 @@
 void mysql_logging_add_options(const struct ocf *ocf, bool mysql,
                                const char *datadir, struct argv *argv);
 
+/* What the agent gives MariaDB for that setting if no line has it; or NULL. It lasts until the next call. */
+const char *mysql_logging_default(const struct ocf *ocf, const char *name);
+
 /* `note` writes those two files if they are missing. `forget` removes them, before a start. */
 void mysql_logging_note(const struct ocf *ocf, struct mysql_conn *conn);
 int mysql_logging_forget(const struct ocf *ocf);
