@@ -164,7 +164,7 @@ static bool saves_later(const char *old, const char *new)
 
 static void judge_save(const char *old, const char *new, struct buf *warnings)
 {
-    if (new[strspn(new, " ")] == '\0')
+    if (*old != '\0' && new[strspn(new, " ")] == '\0')
         buf_printf(warnings,
                    "warning\tWithout save and appendonly, a stop of all nodes "
                    "loses the writes since the last dump.\n");
