@@ -317,6 +317,9 @@ static void judge_replay(struct config_setting *setting)
          "REPLICATE"},
         {"slave_max_statement_time", "*[1-9]*",
          "stop at a write that takes longer", "0"},
+        {"binlog_alter_two_phase", "@(on|1|true)",
+         "keep a table locked if the primary fails during its ALTER TABLE",
+         "OFF"},
         {"binlog_error_action", "@(i*|0)",
          "miss all writes after an error in the primary's binary log",
          "ABORT_SERVER"}};
