@@ -116,7 +116,7 @@ static const struct effect {
      "FROM pg_replication_slots WHERE NOT temporary) s WHERE v::int BETWEEN 1 "
      "AND n - 1",
      "leaves too few slots for the agent, so a full copy of a standby can "
-     "fail. Set at least",
+     "lose its WAL, and fail. Set at least",
      false},
     {"max_active_replication_origins", ORIGINS,
      "is too low for the replication origins", true},
