@@ -84,6 +84,8 @@ int restart_in_turn(const struct call *call, const json_t *resource,
 
     group_read_now(&group, &ours, restart.name, true);
     const bool loses = restart_plan_database(&group, &ours, restart.result);
+    if (strcmp(call->command->name, "config") == 0)
+        restart_plan_advise(&group, restart.result);
     restart.planned = group.tree;
     restart.guide = guide;
     int code = restart_check_is_refused(restart.result) ? refuse(restart.result)
@@ -173,6 +175,7 @@ static int restart_database(json_t *cluster, const struct call *call)
     group_read_for_restart(&group, cluster, call, restart.resource);
     const bool loses = restart.resource != restart.replicas &&
                        restart_plan_database(&group, call, restart.result);
+    restart_plan_advise(&group, restart.result);
     restart_plan_replicas(&restart, cluster);
     restart.planned = group.tree;
     bool refused = restart_check_is_refused(restart.result);

@@ -44,9 +44,9 @@ static void add_standbys(const struct group *group, json_t *result,
     }
 }
 
-/* The restart may be what that standby needs, such as for a higher limit on the primary. */
-static void advise_leaving_out(const struct group *group, const json_t *result)
+void restart_plan_advise(const struct group *group, const json_t *result)
 {
+    const struct database_standbys sound = database_count_standbys(group, NULL);
     const char *node = NULL, *top = tree_get_text(group->resource, "top");
 
     TREE_EACH (finding, result, "findings") {
@@ -55,11 +55,14 @@ static void advise_leaving_out(const struct group *group, const json_t *result)
 
         if (member == NULL || member == group->primary ||
             !tree_has(member, "health") || tree_get_flag(member, "sound") ||
-            rules_match(finding, SWITCHOVER_UNMANAGED) || node != NULL)
+            rules_match(finding, SWITCHOVER_UNMANAGED) ||
+            (node != NULL && !tree_is(member, "node", node)))
             return;
         node = tree_get_text(member, "node");
     }
-    if (node != NULL && database_count_standbys(group, NULL).promotable > 0)
+    if (node != NULL && restart_check_is_refused(result) &&
+        sound.promotable > 0 &&
+        sound.counted >= cluster_standbys_wanted(group->resource))
         cluster_note(
             group->cluster,
             "If %s can recover only after this restart, leave it out: type pcs "
@@ -76,9 +79,7 @@ bool restart_plan_database(const struct group *group, const struct call *call,
         tree_get_text(restart_check_choose_successor(group), "node");
 
     restart_check_servers(group, call, result);
-    if (restart_check_is_refused(result))
-        advise_leaving_out(group, result);
-    else
+    if (!restart_check_is_refused(result))
         move_check(group, call, result, to);
     json_object_del(result, "followers");
     if (restart_check_is_refused(result)) {

@@ -15,6 +15,10 @@
 bool restart_plan_database(const struct group *group, const struct call *call,
                            json_t *result);
 
+/* After that, for a command that can leave a node out: notes how, if only one broken standby refuses the plan.
+ * The restart may be its repair, as with a higher limit on the primary. */
+void restart_plan_advise(const struct group *group, const json_t *result);
+
 /* After that: if the replica group has to restart too, sets restart->replicas, and adds its steps and findings. */
 void restart_plan_replicas(struct restart *restart, json_t *cluster);
 
