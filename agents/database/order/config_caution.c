@@ -34,12 +34,14 @@ static bool is_met(const struct config_caution *row, const char *old,
         const double sign = *when == '<' ? 1 : -1,
                      wanted = sign * number_of(row, new);
 
-        return !isnan(wanted) && !(wanted >= sign * number_of(row, old)) &&
+        return wanted < (double)INFINITY &&
+               !(wanted >= sign * number_of(row, old)) &&
                (when[1] == '\0' || wanted < sign * atof(when + 1));
     }
-    if (strcasecmp(when, "*") == 0)
-        return old == NULL || new == NULL ? old != new
-                                          : strcasecmp(old, new) != 0;
+    if (matches("?(\\?)\\*", when))
+        return (*when == '*' || matches(when, new)) &&
+               (old == NULL || new == NULL ? old != new
+                                           : strcasecmp(old, new) != 0);
     return matches(when, new) && !matches(when, old);
 }
 

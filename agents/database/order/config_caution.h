@@ -20,7 +20,7 @@ struct config_caution {
     const char *names; /* a pattern */
 
     /* "<": the number falls. "<N": it falls, and ends below N. ">" and ">N": the same for one that rises.
-     * "*": the value changes. Else a pattern that the new value matches, and the old one does not. */
+     * "*": the value changes. "?*": it changes, and is not empty. Else a pattern that the new value matches, and the old one does not. */
     const char *when;
 
     const char *text; /* completes "NAME ", without the last full stop */

@@ -91,22 +91,24 @@ static void list(void *context, struct argv *names)
                  options->words[i]);
 }
 
-static void find_place(const struct ocf *ocf, struct config_setting *setting)
+/* Of the last line for a name that matches, with that main file. */
+static void find_place(const struct ocf *ocf, const char *path,
+                       const char *names, struct buf *place)
 {
     struct mysql_option_files files;
     char name[CONFIG_NAME_BYTES];
     bool ours = false;
 
-    mysql_option_files_read(ocf, &files);
+    mysql_option_files_read_with(ocf, path, &files);
     for (size_t i = 0; i < files.lines.count; i++) {
         const char *line = files.lines.words[i];
 
         mysql_variable_name_of(line, name);
         if (*line == '[')
             ours = config_task_matches(GROUPS, line);
-        if (ours && strcmp(name, setting->name) == 0) {
-            buf_reset(&setting->place);
-            buf_printf(&setting->place, "%s", files.places.words[i]);
+        if (ours && *name != '\0' && config_task_matches(names, name)) {
+            buf_reset(place);
+            buf_printf(place, "%s", files.places.words[i]);
         }
     }
     mysql_option_files_free(&files);
@@ -190,7 +192,8 @@ static int look(void *context, struct config_setting *setting)
         look_for_plugin(conn, setting);
         setting->restarts = setting->known;
     }
-    find_place(session->ocf, setting);
+    find_place(session->ocf, mysql_option_files_main(session->ocf),
+               setting->name, &setting->place);
     mysql_effects_judge(session, setting);
     return 0;
 }
@@ -424,17 +427,25 @@ static void judge(void *context, const char *path,
                   struct config_setting *setting, struct buf *warnings)
 {
     const char *old = buf_text(&setting->running), *new = setting->value;
-    const char *agents = mysql_logging_default(
-        ((struct mysql_session *)context)->ocf, setting->name);
+    const struct ocf *ocf = ((struct mysql_session *)context)->ocf;
+    const char *agents = mysql_logging_default(ocf, setting->name);
+    struct buf place = {0};
     struct argv listed = {0};
     char number[32];
 
     mysql_preview_read(context, path, setting->name, &listed);
-    if (*listed.words[0] != '\0')
+    /* mysql_config_list overrides that one. */
+    if (*listed.words[0] != '\0' &&
+        strcmp(setting->name, "log_error_verbosity") != 0)
         new = mysql_preview_is_value(listed.words[0]) ? listed.words[0] : "";
-    /* The help has the server's own default. */
-    if (setting->value == NULL && agents != NULL &&
-        new != NULL &&config_task_matches("@(+([0.])|mixed)", new))
+    if (agents != NULL)
+        find_place(ocf, path,
+                   strstr(setting->name, "expire") != NULL
+                       ? "*expire_logs_@(days|seconds)"
+                       : setting->name,
+                   &place);
+    /* Without a line, the help has the server's own default. */
+    if (agents != NULL && place.len == 0)
         new = agents;
     if (new != NULL && mysql_variable_unit_of(new) > 1) {
         snprintf(number, sizeof number, "%.0f",
@@ -447,6 +458,7 @@ static void judge(void *context, const char *path,
     config_caution_judge(cautions, setting->name, setting->known ? old : NULL,
                          new, warnings);
     argv_free(&listed);
+    buf_free(&place);
 }
 
 /* A start lowers what the system does not grant, such as open files, with only a line in its log. */

@@ -31,7 +31,7 @@ static const char AGENTS[] = "@(" OVERRIDDEN "|?(tls-)port|cluster-enabled)";
 static const char UNCOPIED[] =
     "@(" OVERRIDDEN "|user hotwarm-@(agent|standby-*([! ]))) *";
 
-/* CONFIG SET leaves a standby's link as it is, and on its old port. It can only turn the histograms off. */
+/* CONFIG SET leaves a standby's link as it is, and on its old port. It cannot turn the histograms on, not even for an undo. */
 static const char STARTING[] = "@(tls-replication|key-memory-histograms)";
 
 static const char CLASSED[] = "client-output-buffer-limit";

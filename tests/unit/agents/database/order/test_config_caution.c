@@ -14,6 +14,7 @@ static const struct config_caution table[] = {
     {.names = "delay", .when = ">10", .text = "fails"},
     {.names = "checks", .when = CONFIG_CAUTION_OFF, .text = "fails"},
     {.names = "zone", .when = "*", .text = "fails"},
+    {.names = "networks", .when = "?*", .text = "fails"},
     {0}};
 
 static bool warns(const char *name, const char *old, const char *new)
@@ -36,6 +37,7 @@ static void a_number_counts_in_one_direction(void **state)
     assert_true(warns("one_limit", "-1", "10"));
     assert_false(warns("one_limit", "10", "-1"));
     assert_false(warns("one_limit", "-1", "-1"));
+    assert_false(warns("one_limit", "10%", "-1"));
     assert_false(warns("third_limit", "10", "9"));
 }
 
@@ -68,6 +70,9 @@ static void a_word_counts_when_it_is_new(void **state)
     assert_true(warns("zone", "UTC", "CET"));
     assert_true(warns("zone", "UTC", NULL));
     assert_false(warns("zone", "UTC", "utc"));
+    assert_true(warns("networks", "10.0.0.1", "*"));
+    assert_false(warns("networks", "10.0.0.1", "10.0.0.1"));
+    assert_false(warns("networks", "10.0.0.1", ""));
 }
 
 int main(void)
