@@ -715,7 +715,8 @@ static int check_places(struct job *job, const char *text, const char *other)
                                 "filename|*_file_path|hba_file|@(log_bin|relay_"
                                 "log)?(_index)|log_basename|appendonly)",
                                 name) &&
-            !config_task_matches("@(*tmpdir|include_dir|*cert-dir|*crl_dir)",
+            !config_task_matches("@(*tmpdir|include_dir|*cert-dir|*crl_dir|"
+                                 "@(innodb_temp_data|server_audit)_file_path)",
                                  name) &&
             !has_line(job, other, line))
             rc = ORDER_TASK_FAIL("%s differs from the primary's, and the "
