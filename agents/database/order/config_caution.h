@@ -10,6 +10,8 @@
 #ifndef HOTWARM_AGENTS_DATABASE_ORDER_CONFIG_CAUTION_H
 #define HOTWARM_AGENTS_DATABASE_ORDER_CONFIG_CAUTION_H
 
+#include <stdbool.h>
+
 #include "lib/buf.h"
 
 #define CONFIG_CAUTION_ON "@(on|true|yes|1)"
