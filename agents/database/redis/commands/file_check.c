@@ -151,6 +151,20 @@ static void warn_of_databases(const struct redis_session *redis,
     buf_free(&users);
 }
 
+/* What counts towards maxmemory when all keys are evicted. The server trims a backlog that is too long. */
+static uint64_t bytes_without_keys(const struct redis_session *redis,
+                                   const struct redis_config *wanted)
+{
+    const char *given = wanted->values[REDIS_SET_BACKLOG];
+    const uint64_t filled = redis_conn_info_number(redis->conn, "replication",
+                                                   "repl_backlog_histlen"),
+                   most = *given != '\0' ? redis_config_bytes(given) : filled;
+
+    return redis_conn_info_number(redis->conn, "memory",
+                                  "used_memory_startup") +
+           (filled < most ? filled : most) + (1 << 20);
+}
+
 /* After a reset, a default or an included line counts. A standby ignores maxmemory, so trying it there
  * shows nothing. `live`: the server may take the file without a restart. */
 static int check_data_fit(const struct redis_session *redis, const char *path,
@@ -183,6 +197,17 @@ static int check_data_fit(const struct redis_session *redis, const char *path,
         warn_of_policy(redis, path);
         return 0;
     }
+    const uint64_t least = bytes_without_keys(redis, &wanted);
+
+    /* No undo would bring the keys back. */
+    if (bytes < least)
+        return ORDER_TASK_FAIL(
+            "maxmemory would be %ju bytes, but the server and its backlog need "
+            "%jumb even without keys. The primary would refuse writes, and a "
+            "cache would first evict keys: give a unit, and set at least %jumb "
+            "to keep all keys",
+            (uintmax_t)bytes, (uintmax_t)(least >> 20) + 1,
+            (uintmax_t)(needed >> 20) + 1);
     if (makes_room(redis, path, needed - bytes))
         return printf("warning\tmaxmemory is less than the data need, so the "
                       "primary evicts keys at once.\n") < 0;
