@@ -46,6 +46,18 @@
     "the agent's logins also wait"
 #define TABLESPACE "pg_tablespace WHERE lower(spcname) = lower(n)"
 #define IGNORED "names a tablespace that is ignored until it exists"
+/* The roles `r` that may not use a tablespace `t` of `names`. */
+#define BARRED(names, condition)                                               \
+    "SELECT DISTINCT rolname FROM pg_roles r, pg_tablespace t, " names         \
+    " n WHERE spcname = n AND NOT has_tablespace_privilege(r.oid, t.oid, "     \
+    "'CREATE') AND " condition
+/* A database's own tablespace needs no privilege. */
+#define OWNS_ELSEWHERE                                                         \
+    "EXISTS (SELECT FROM pg_database d WHERE dattablespace <> t.oid AND "      \
+    "(datdba = r.oid OR d.oid IN (SELECT dbid FROM pg_shdepend WHERE "         \
+    "refobjid = r.oid AND deptype = 'o' AND classid IN "                       \
+    "('pg_class'::regclass, 'pg_namespace'::regclass))))"
+#define TABLESPACES "regexp_split_to_table(v, '\"? *, *\"?|^\"|\"$')"
 #define NOT_HERE "makes statements fail in each database that lacks"
 /* Each row is an array of a map, a system user and a role. A server starts without that file. */
 #define MAPPING_FIELD "((?:\"[^\"\\n]*\"|[^\\s#\"])+)"
@@ -74,9 +86,17 @@ static const struct effect {
     TIME_LIMIT("idle_session_timeout"),
     TIME_LIMIT("idle_in_transaction_session_timeout"),
     {"default_tablespace", LACKS("btrim(v)", TABLESPACE), IGNORED, false},
+    {"temp_tablespaces", LACKS(TABLESPACES, TABLESPACE), IGNORED, false},
+    {"default_tablespace", BARRED("btrim(v)", OWNS_ELSEWHERE),
+     "makes CREATE TABLE and CREATE INDEX fail for these owners, until you "
+     "GRANT CREATE ON TABLESPACE to them",
+     false},
     {"temp_tablespaces",
-     LACKS("regexp_split_to_table(v, '\"? *, *\"?|^\"|\"$')", TABLESPACE),
-     IGNORED, false},
+     BARRED(TABLESPACES, "rolcanlogin AND NOT rolreplication AND rolname !~ "
+                         "'^hotwarm' AND spcname <> 'pg_default'"),
+     "has a tablespace that is silently skipped for these roles, until you "
+     "GRANT CREATE ON TABLESPACE to them",
+     false},
     {"default_table_access_method", LACKS("btrim(v)", "pg_am WHERE amname = n"),
      NOT_HERE, false},
     {"default_text_search_config",
