@@ -65,6 +65,21 @@ static const char ENCRYPTING[] =
 static const char ADDITIVE[] =
     "@(plugin_load_add|performance_schema_instrument)";
 
+/* These variables have no option of their own name. */
+static const struct {
+    const char *variables, *option;
+} spellings[] = {{"time_zone", "default_time_zone"},
+                 {"tx_isolation", "transaction_isolation"},
+                 {"storage_engine", "default_storage_engine"},
+                 {"character_set_@(client|connection|database|results)",
+                  "character_set_server"},
+                 {"collation_@(connection|database)", "collation_server"}};
+
+enum { SPELLINGS = sizeof spellings / sizeof spellings[0] };
+
+/* SET GLOBAL takes a smaller key cache for its removal, and refuses that. */
+enum { LEAST_KEY_CACHE = 4096 };
+
 static int locate(void *context, bool rules, struct config_file *file)
 {
     const struct ocf *ocf = ((struct mysql_session *)context)->ocf;
@@ -144,16 +159,55 @@ static bool needs_start_for_counters(struct config_setting *setting)
             setting->running.len > 0);
 }
 
+static bool is_no_key_cache(const char *size)
+{
+    return size != NULL &&
+           atof(size) * (double)mysql_variable_unit_of(size) < LEAST_KEY_CACHE;
+}
+
+/* The running value counts too, because an undo has to set it again. */
+static bool needs_start_for_key_cache(struct config_setting *setting)
+{
+    return strcmp(setting->name, "key_buffer_size") == 0 &&
+           (is_no_key_cache(setting->value) ||
+            is_no_key_cache(buf_text(&setting->running)));
+}
+
+/* The name under which a server shows that option, if it has no variable of the option's name. */
+static const char *variable_of(const char *option)
+{
+    if (strcmp(option, "default_time_zone") == 0)
+        return "time_zone";
+    return strcmp(option, "transaction_isolation") == 0 ? "tx_isolation"
+                                                        : option;
+}
+
+/* A line that has such a name can still be reset. */
+static void refuse_spelling(struct config_setting *setting)
+{
+    for (size_t i = 0; i < SPELLINGS; i++) {
+        if (config_task_matches(spellings[i].variables, setting->name) &&
+            (setting->value != NULL || setting->place.len == 0)) {
+            buf_reset(&setting->refusal);
+            buf_printf(&setting->refusal,
+                       "is only a variable, and no option file can set it: %s "
+                       "%s instead",
+                       setting->value != NULL ? "set" : "reset",
+                       spellings[i].option);
+        }
+    }
+}
+
 /* In a file, MariaDB would take a name that lacks its last letters. */
 static int look(void *context, struct config_setting *setting)
 {
     struct mysql_session *session = context;
     struct mysql_conn *conn = session->conn;
-    const bool zone = strcmp(setting->name, "default_time_zone") == 0;
 
     if (!mysql_conn_exec(
-            conn, "SHOW GLOBAL VARIABLES WHERE Variable_name = %s",
-            mysql_conn_quote(conn, zone ? "time_zone" : setting->name)))
+            conn, "SHOW GLOBAL VARIABLES WHERE Variable_name IN (%s, %s)",
+            mysql_conn_quote(conn, setting->name),
+            mysql_conn_quote(conn, variable_of(setting->name))))
         return mysql_session_fail(session, "cannot read the settings");
     buf_printf(&setting->running, "%s", mysql_conn_text(conn, "Value"));
     setting->known = *mysql_conn_text(conn, "Variable_name") != '\0' ||
@@ -172,6 +226,7 @@ static int look(void *context, struct config_setting *setting)
           config_task_matches(OF_TABLES, setting->name)) ||
          strcmp(setting->name, "default_storage_engine") == 0 ||
          needs_start_for_counters(setting) ||
+         needs_start_for_key_cache(setting) ||
          (setting->value == NULL &&
           config_task_matches(DERIVED, setting->name)) ||
          (strcmp(setting->name, "max_user_connections") == 0 &&
@@ -195,6 +250,7 @@ static int look(void *context, struct config_setting *setting)
     find_place(session->ocf, mysql_option_files_main(session->ocf),
                setting->name, &setting->place);
     mysql_effects_judge(session, setting);
+    refuse_spelling(setting);
     return 0;
 }
 
@@ -362,6 +418,24 @@ static int check_query_cache(const struct mysql_session *session,
     return rc;
 }
 
+/* The server calls a variable unknown if it has no option, although SHOW VARIABLES lists it. */
+static int refuse_start(struct mysql_conn *conn, const char *error)
+{
+    const char *unknown = strstr(error, "unknown variable '");
+    char name[64];
+
+    if (unknown != NULL &&
+        sscanf(unknown, "unknown variable '%63[a-z0-9_]", name) == 1 &&
+        mysql_conn_exec(conn, "SELECT @@GLOBAL.%s, @@SESSION.%s", name, name))
+        return ORDER_TASK_FAIL("%s is only a variable, and no option file can "
+                               "set it: let the clients set it in their "
+                               "sessions, or use init_connect",
+                               name);
+    return config_task_fail(MYSQL_PREVIEW_NO_START, strchr(error, '[') != NULL
+                                                        ? strchr(error, '[')
+                                                        : error);
+}
+
 static int try_file(void *context, const char *path, const char *const *words)
 {
     struct mysql_session *session = context;
@@ -387,9 +461,7 @@ static int try_file(void *context, const char *path, const char *const *words)
     unlink(rehearsal);
     argv_free(&overrides);
     if (rc != 0)
-        return config_task_fail(MYSQL_PREVIEW_NO_START,
-                                strchr(error, '[') != NULL ? strchr(error, '[')
-                                                           : error);
+        return refuse_start(session->conn, error);
     return check_query_cache(session, path, words) != 0 ||
            check_resets(session, path, words) != 0;
 }
@@ -422,6 +494,41 @@ static const struct config_caution cautions[] = {
 #include "agents/database/mysql/commands/cautions.def"
     {0}};
 
+/* Whether an item of the list, between its commas, matches NAME=STATE. */
+static bool has_flag(const char *list, const char *name, const char *state)
+{
+    char pattern[128];
+
+    snprintf(pattern, sizeof pattern, "?(*,)*( )%s=%s?(,*)", name, state);
+    return config_task_matches(pattern, list);
+}
+
+/* SET GLOBAL would keep the flags that the value does not name, but a line replaces the old one. The help omits
+ * the last flags if they are off. */
+static void judge_flags(struct config_setting *setting, const char *listed,
+                        struct buf *warnings)
+{
+    const char *rest = buf_text(&setting->running), *value = setting->value;
+    char name[64], state[4];
+    struct buf lost = {0};
+
+    if (value == NULL || *listed == '\0' ||
+        config_task_matches("?(*,)default?(,*)", value))
+        return;
+    for (int len; sscanf(rest, "%63[^=]=%3[onf]%n", name, state, &len) == 2;
+         rest += len + (rest[len] == ',')) {
+        if (!has_flag(value, name, "*") &&
+            has_flag(listed, name, "on") != (strcmp(state, "on") == 0))
+            buf_printf(&lost, ",%s=%s", name, state);
+    }
+    if (lost.len > 0)
+        buf_printf(warnings,
+                   "warning\t%s also changes flags that it does not name, "
+                   "unlike SET GLOBAL. To keep them, add to the value: %s\n",
+                   setting->name, buf_text(&lost) + 1);
+    buf_free(&lost);
+}
+
 /* The help spells a flag as TRUE, and none as words. It lacks the options of a plugin that was installed with SQL. */
 static void judge(void *context, const char *path,
                   struct config_setting *setting, struct buf *warnings)
@@ -434,6 +541,8 @@ static void judge(void *context, const char *path,
     char number[32];
 
     mysql_preview_read(context, path, setting->name, &listed);
+    if (strcmp(setting->name, "optimizer_switch") == 0)
+        judge_flags(setting, listed.words[0], warnings);
     /* mysql_config_list overrides that one. */
     if (*listed.words[0] != '\0' &&
         strcmp(setting->name, "log_error_verbosity") != 0)
