@@ -28,6 +28,7 @@ driver_sources += \
 	agents/database/mysql/commands/effects.c agents/database/mysql/commands/effects.h \
 	agents/database/mysql/commands/effects_tables.c agents/database/mysql/commands/effects_tables.h \
 	agents/database/mysql/commands/handshake.c agents/database/mysql/commands/handshake.h \
+	agents/database/mysql/commands/outcome.c agents/database/mysql/commands/outcome.h \
 	agents/database/mysql/commands/preview.c agents/database/mysql/commands/preview.h \
 	agents/database/mysql/commands/cautions.def \
 	agents/database/mysql/commands/reconfigure.c agents/database/mysql/commands/reconfigure.h \

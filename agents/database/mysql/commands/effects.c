@@ -98,14 +98,14 @@ static void judge_volatile(const struct ocf *ocf, const char *directory,
 static void need_directories(const struct ocf *ocf,
                              struct config_setting *setting)
 {
-    const bool log = strcmp(setting->name, "tmpdir") != 0;
+    const bool log = !config_task_matches("*tmpdir", setting->name);
     char *copy = strdup(setting->value), *rest = copy, *path;
 
     while ((path = strsep(&rest, log ? "" : ":")) != NULL) {
         if (*path != '/')
             continue;
         need_writable(ocf, path, log, &setting->refusal);
-        if (!log)
+        if (strcmp(setting->name, "tmpdir") == 0)
             judge_volatile(ocf, path, setting);
     }
     free(copy);
@@ -462,6 +462,64 @@ static void judge_time_limit(struct config_setting *setting)
             ms, in_ms ? "milliseconds" : "seconds");
 }
 
+/* The server keeps some variables only so that old files still work. */
+static void judge_unused(struct mysql_conn *conn,
+                         struct config_setting *setting)
+{
+    if (mysql_conn_is_mariadb(conn) &&
+        strcmp(setting->value, buf_text(&setting->running)) != 0 &&
+        mysql_conn_count(
+            conn,
+            "SELECT count(*) FROM information_schema.system_variables WHERE "
+            "variable_name = %s AND variable_comment REGEXP '^Unused|with no "
+            "effect|[(]ignored[)]'",
+            mysql_conn_quote(conn, setting->name)) > 0)
+        buf_printf(&setting->notes,
+                   "warning\t%s has no effect in this version of the server.\n",
+                   setting->name);
+}
+
+/* SET GLOBAL takes any number, but a start makes room for two files of each table. */
+static void judge_open_files(struct mysql_conn *conn,
+                             struct config_setting *setting)
+{
+    const bool tables = strcmp(setting->name, "table_open_cache") == 0;
+    const double more =
+        bytes_of(setting->value) - bytes_of(buf_text(&setting->running));
+
+    if ((tables || strcmp(setting->name, "max_connections") == 0) && more > 0 &&
+        mysql_conn_exec(conn,
+                        "SELECT @@max_connections + 2 * @@table_open_cache + "
+                        "%.0f AS needed, @@open_files_limit AS most",
+                        more * (tables ? 2 : 1)) &&
+        mysql_conn_number(conn, "needed") > mysql_conn_number(conn, "most"))
+        buf_printf(&setting->warning,
+                   "%sWith that %s, the server can need %s open files, and has "
+                   "only %s until it restarts. Unless LimitNOFILE of its "
+                   "systemd unit allows that many, the next start lowers "
+                   "table_open_cache or max_connections.",
+                   setting->warning.len > 0 ? " " : "", setting->name,
+                   mysql_conn_text(conn, "needed"),
+                   mysql_conn_text(conn, "most"));
+}
+
+static void judge_memory(struct config_setting *setting)
+{
+    const double share = bytes_of(setting->value) /
+                         (double)sysconf(_SC_PHYS_PAGES) / getpagesize();
+
+    if (!config_task_matches("@(*buffer*_size|query_cache_size)",
+                             setting->name))
+        return;
+    if (share > 1)
+        buf_printf(&setting->refusal, "is more than the node's memory");
+    else if (share > 0.9)
+        buf_printf(&setting->warning,
+                   "%s takes over 90%% of the node's memory, so the kernel may "
+                   "kill the server once that is in use.",
+                   setting->name);
+}
+
 /* A server without data finds none of these errors. */
 static void judge_value(const struct mysql_session *session,
                         struct config_setting *setting)
@@ -469,9 +527,7 @@ static void judge_value(const struct mysql_session *session,
     const char *name = setting->name, *value = setting->value;
     char word[NAME_MAX + 1], file[NAME_MAX + 4];
 
-    if (config_task_matches("@(*buffer*_size|query_cache_size)", name) &&
-        bytes_of(value) > (double)sysconf(_SC_PHYS_PAGES) * getpagesize())
-        buf_printf(&setting->refusal, "is more than the node's memory");
+    judge_memory(setting);
     /* It would read "many" as 0M. */
     if (mysql_variable_unit_of(buf_text(&setting->running)) == 1 &&
         mysql_variable_unit_of(value + (*value == '-')) == 0)
@@ -489,20 +545,26 @@ static void judge_value(const struct mysql_session *session,
     judge_relay_space(session->conn, setting);
     judge_installed(session, setting);
     judge_time_limit(setting);
+    judge_unused(session->conn, setting);
+    judge_open_files(session->conn, setting);
     if (strcmp(name, "back_log") == 0)
         config_task_judge_backlog(setting, session->database->self);
-    if (config_task_matches("@(tmpdir|log_error|*_log_file|log_slow_query_file|"
+    if (config_task_matches("@(?(slave_load_|replica_load_)tmpdir|log_error|*_"
+                            "log_file|log_slow_query_file|"
                             "server_audit_file_path|sql_error_log_filename)",
                             name))
         need_directories(session->ocf, setting);
     if (strcmp(name, "innodb_temp_data_file_path") == 0)
         judge_temporary(session, setting);
-    if (config_task_matches("default_@(time_zone|?(tmp_)storage_engine)", name))
+    if (config_task_matches("default_@(time_zone|storage_engine)", name) ||
+        (config_task_matches("@(default_tmp|enforce)_storage_engine", name) &&
+         *value != '\0'))
         judge_name(session->conn, setting);
-    if (config_task_matches(
-            "@(ssl_@(ca|cert|key)|init_file|file_key_management_filename)",
-            name) &&
-        *value != '\0')
+    if ((config_task_matches(
+             "@(ssl_@(ca|cert|key)|init_file|file_key_management_filename)",
+             name) &&
+         *value != '\0') ||
+        (strcmp(name, "ft_stopword_file") == 0 && *value == '/'))
         need_file(session->ocf, mysql_paths_datadir(session->ocf), value,
                   &setting->refusal);
     if (config_task_matches("ssl_@(cert|crl)", name))

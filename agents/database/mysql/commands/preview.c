@@ -1,5 +1,6 @@
 #include "agents/database/mysql/commands/preview.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -29,6 +30,22 @@ int mysql_preview_list(const struct mysql_session *session, const char *path,
         mysql_config_list(session->ocf, !mysql_conn_is_mariadb(session->conn),
                           rehearsal, word, help, line);
 
+    unlink(rehearsal);
+    return rc != 0 && config_task_fail(MYSQL_PREVIEW_NO_START, line);
+}
+
+int mysql_preview_messages(const struct mysql_session *session,
+                           const char *path, struct buf *messages)
+{
+    char rehearsal[MYSQL_PATH_BYTES], line[LAUNCH_LINE_MAX];
+    int rc = ETIMEDOUT;
+
+    if (mysql_preview_write(session, path, rehearsal) != 0)
+        return 1;
+    while (rc == ETIMEDOUT)
+        rc = mysql_config_messages(session->ocf,
+                                   !mysql_conn_is_mariadb(session->conn),
+                                   rehearsal, messages, line);
     unlink(rehearsal);
     return rc != 0 && config_task_fail(MYSQL_PREVIEW_NO_START, line);
 }

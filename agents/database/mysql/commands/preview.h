@@ -29,4 +29,8 @@ int mysql_preview_read(const struct mysql_session *session, const char *path,
 /* Whether such a value is neither empty nor the words that stand for none. */
 bool mysql_preview_is_value(const char *listed);
 
+/* Appends all that the server says about its options, with that main file. */
+int mysql_preview_messages(const struct mysql_session *session,
+                           const char *path, struct buf *messages);
+
 #endif

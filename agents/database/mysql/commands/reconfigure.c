@@ -8,6 +8,7 @@
 #include "agents/database/mysql/commands/effects.h"
 #include "agents/database/mysql/commands/effects_tables.h"
 #include "agents/database/mysql/commands/handshake.h"
+#include "agents/database/mysql/commands/outcome.h"
 #include "agents/database/mysql/commands/preview.h"
 #include "agents/database/mysql/commands/variable.h"
 #include "agents/database/mysql/replication/events.h"
@@ -45,25 +46,23 @@ static const char DERIVED[] = "@(@(thread|host)_cache_size|table_definition_"
                               "cache|innodb_io_capacity_max|"
                               "extra_max_connections)";
 
-/* A start lowers them to the system's limit, and never rounds them. */
-static const char OF_FILES[] =
-    "@(open_files_limit|max_connections|table_open_cache)";
-
 /* Options that are no variables. Most others replace the server's work, or its files. */
 #define ONLY_FLAGS                                                             \
     "character_set_client_handshake|allow_suspicious_udfs|safe_user_create|"   \
     "symbolic_links|memlock|stack_trace|log_short_format|"                     \
-    "old_style_user_limits|sysdate_is_now"
+    "old_style_user_limits|sysdate_is_now|innodb_status_file"
 
 static const char ONLY_OPTIONS[] =
-    "@(plugin_load?(_add)|transaction_isolation|performance_schema_@("
+    "@(plugin_load?(_add)|binlog_row_event_max_size|transaction_isolation|"
+    "performance_schema_@("
     "instrument|consumer_*)|" ONLY_FLAGS ")";
 
 static const char ENCRYPTING[] =
-    "@(innodb_encrypt_@(log|?(temporary_)tables)|encrypt_@(binlog|tmp_files))";
+    "@(innodb_encrypt_@(log|?(temporary_)tables)|aria_encrypt_tables|encrypt_@("
+    "binlog|tmp_@(files|disk_tables)))";
 
 static const char ADDITIVE[] =
-    "@(plugin_load_add|performance_schema_instrument)";
+    "@(plugin_load_add|performance_schema_instrument|ignore_db_dirs)";
 
 /* These variables have no option of their own name. */
 static const struct {
@@ -159,6 +158,23 @@ static bool needs_start_for_counters(struct config_setting *setting)
             setting->running.len > 0);
 }
 
+static bool has_keys(struct mysql_conn *conn)
+{
+    return mysql_conn_count(conn,
+                            "SELECT count(*) FROM information_schema.plugins "
+                            "WHERE plugin_type = 'ENCRYPTION'") > 0;
+}
+
+/* The same command may load the keys, which only a start does. */
+static bool needs_start_for_keys(struct mysql_conn *conn,
+                                 const struct config_setting *setting)
+{
+    return config_task_matches(ENCRYPTING, setting->name) &&
+           setting->value != NULL &&
+           !config_task_matches(CONFIG_CAUTION_OFF, setting->value) &&
+           !has_keys(conn);
+}
+
 static bool is_no_key_cache(const char *size)
 {
     return size != NULL &&
@@ -201,6 +217,7 @@ static void refuse_spelling(struct config_setting *setting)
 /* In a file, MariaDB would take a name that lacks its last letters. */
 static int look(void *context, struct config_setting *setting)
 {
+    char names[MYSQL_VARIABLE_PATTERN_BYTES];
     struct mysql_session *session = context;
     struct mysql_conn *conn = session->conn;
 
@@ -226,6 +243,7 @@ static int look(void *context, struct config_setting *setting)
           config_task_matches(OF_TABLES, setting->name)) ||
          strcmp(setting->name, "default_storage_engine") == 0 ||
          needs_start_for_counters(setting) ||
+         needs_start_for_keys(conn, setting) ||
          needs_start_for_key_cache(setting) ||
          (setting->value == NULL &&
           config_task_matches(DERIVED, setting->name)) ||
@@ -251,6 +269,11 @@ static int look(void *context, struct config_setting *setting)
                setting->name, &setting->place);
     mysql_effects_judge(session, setting);
     refuse_spelling(setting);
+    mysql_variable_rehearse(conn, setting);
+    /* A line under another name counts too, but not for the refusal above. */
+    mysql_variable_spellings(setting->name, names);
+    find_place(session->ocf, mysql_option_files_main(session->ocf), names,
+               &setting->place);
     return 0;
 }
 
@@ -328,9 +351,7 @@ static int check_keys(struct mysql_conn *conn, const char *name,
 
     argv_free(&values);
     return encrypts && strstr(help, "-key-management") == NULL &&
-           mysql_conn_count(conn,
-                            "SELECT count(*) FROM information_schema.plugins "
-                            "WHERE plugin_type = 'ENCRYPTION'") == 0 &&
+           !has_keys(conn) &&
            ORDER_TASK_FAIL("%s needs keys: also set "
                            "plugin_load_add=file_key_management and "
                            "file_key_management_filename",
@@ -463,27 +484,20 @@ static int try_file(void *context, const char *path, const char *const *words)
     if (rc != 0)
         return refuse_start(session->conn, error);
     return check_query_cache(session, path, words) != 0 ||
-           check_resets(session, path, words) != 0;
+           check_resets(session, path, words) != 0 ||
+           mysql_outcome_check(session, path, words) != 0;
 }
 
-/* A start would replace a number that is out of range, with only a warning. */
 static int foresee(void *context, const char *path, const struct argv *names,
                    struct argv *values)
 {
     const struct mysql_session *session = context;
-    char line[LAUNCH_LINE_MAX], word[CONFIG_NAME_BYTES + 16];
+    char line[LAUNCH_LINE_MAX];
     struct buf help = {0};
-    int rc = 0;
+    int rc = mysql_preview_list(session, path, "[ERROR]", &help, line);
 
     for (size_t i = 0; rc == 0 && i < names->count; i++) {
-        snprintf(word, sizeof word, "option '%s': ", names->words[i]);
-        buf_reset(&help);
-        if (mysql_preview_list(session, path, word, &help, line) != 0)
-            rc = 1;
-        else if (strstr(line, word) != NULL)
-            rc = config_task_fail("", strstr(line, word));
-        else
-            rc = check_together(session, names->words[i], buf_text(&help));
+        rc = check_together(session, names->words[i], buf_text(&help));
         mysql_preview_add(buf_text(&help), names->words[i], values);
     }
     buf_free(&help);
@@ -493,41 +507,6 @@ static int foresee(void *context, const char *path, const struct argv *names,
 static const struct config_caution cautions[] = {
 #include "agents/database/mysql/commands/cautions.def"
     {0}};
-
-/* Whether an item of the list, between its commas, matches NAME=STATE. */
-static bool has_flag(const char *list, const char *name, const char *state)
-{
-    char pattern[128];
-
-    snprintf(pattern, sizeof pattern, "?(*,)*( )%s=%s?(,*)", name, state);
-    return config_task_matches(pattern, list);
-}
-
-/* SET GLOBAL would keep the flags that the value does not name, but a line replaces the old one. The help omits
- * the last flags if they are off. */
-static void judge_flags(struct config_setting *setting, const char *listed,
-                        struct buf *warnings)
-{
-    const char *rest = buf_text(&setting->running), *value = setting->value;
-    char name[64], state[4];
-    struct buf lost = {0};
-
-    if (value == NULL || *listed == '\0' ||
-        config_task_matches("?(*,)default?(,*)", value))
-        return;
-    for (int len; sscanf(rest, "%63[^=]=%3[onf]%n", name, state, &len) == 2;
-         rest += len + (rest[len] == ',')) {
-        if (!has_flag(value, name, "*") &&
-            has_flag(listed, name, "on") != (strcmp(state, "on") == 0))
-            buf_printf(&lost, ",%s=%s", name, state);
-    }
-    if (lost.len > 0)
-        buf_printf(warnings,
-                   "warning\t%s also changes flags that it does not name, "
-                   "unlike SET GLOBAL. To keep them, add to the value: %s\n",
-                   setting->name, buf_text(&lost) + 1);
-    buf_free(&lost);
-}
 
 /* The help spells a flag as TRUE, and none as words. It lacks the options of a plugin that was installed with SQL. */
 static void judge(void *context, const char *path,
@@ -542,7 +521,7 @@ static void judge(void *context, const char *path,
 
     mysql_preview_read(context, path, setting->name, &listed);
     if (strcmp(setting->name, "optimizer_switch") == 0)
-        judge_flags(setting, listed.words[0], warnings);
+        mysql_outcome_judge_flags(setting, listed.words[0], warnings);
     /* mysql_config_list overrides that one. */
     if (*listed.words[0] != '\0' &&
         strcmp(setting->name, "log_error_verbosity") != 0)
@@ -570,47 +549,16 @@ static void judge(void *context, const char *path,
     buf_free(&place);
 }
 
-/* A start lowers what the system does not grant, such as open files, with only a line in its log. */
-static int check_granted(struct mysql_conn *conn, const char *const *words)
-{
-    const char *wanted = NULL;
-    char name[CONFIG_NAME_BYTES], other[CONFIG_NAME_BYTES];
-
-    mysql_variable_name_of(*words, name);
-    for (; *words != NULL; words++) {
-        mysql_variable_name_of(*words, other);
-        if (strcmp(other, name) == 0)
-            wanted = config_task_value_of(*words);
-    }
-    if (wanted == NULL ||
-        !mysql_conn_exec(conn, "SHOW GLOBAL VARIABLES WHERE Variable_name = %s",
-                         mysql_conn_quote(conn, name)))
-        return 0;
-    const char *got = mysql_conn_text(conn, "Value");
-
-    return mysql_variable_unit_of(got) == 1 &&
-           atof(got) < atof(wanted) * (double)mysql_variable_unit_of(wanted) &&
-           (config_task_matches(OF_FILES, name) ||
-            !mysql_variable_is_near(wanted, got)) &&
-           ORDER_TASK_FAIL(
-               "the server has started with %s=%s instead of %s: "
-               "set at most that, or first raise the limit that its "
-               "log names, such as LimitNOFILE of its systemd unit",
-               name, got, wanted);
-}
-
 static int confirm(void *context, const char *const *words)
 {
     const struct mysql_session *session = context;
     struct buf why = {0};
-    bool fails = mysql_accepted_is_in_use(session->ocf, &why);
+    const bool fails = mysql_accepted_is_in_use(session->ocf, &why);
 
     if (fails)
         config_task_fail(MYSQL_PREVIEW_NO_START, buf_text(&why));
     buf_free(&why);
-    for (; !fails && *words != NULL; words++)
-        fails = check_granted(session->conn, words) != 0;
-    return fails;
+    return fails || mysql_outcome_confirm(session->conn, words) != 0;
 }
 
 /* The server does not tell a client why init_connect has failed. Once that is in force, the next monitor

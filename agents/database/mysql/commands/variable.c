@@ -1,5 +1,6 @@
 #include "agents/database/mysql/commands/variable.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,9 +12,24 @@
 #include "agents/database/mysql/server/paths.h"
 #include "agents/database/mysql/server/synonyms.h"
 #include "agents/database/mysql/session.h"
+#include "agents/database/order/config_secret.h"
 #include "agents/database/report/settings.h"
 
-enum { OF_PLUGIN = 1, CONFLICT = 1210, ADJUSTED = 1292 };
+enum {
+    OF_PLUGIN = 1,
+    UNKNOWN_CHARSET = 1115,
+    CONFLICT = 1210,
+    ONLY_SESSION = 1238,
+    NO_QUERY_CACHE = 1282,
+    ADJUSTED = 1292
+};
+
+/* The server checks all assignments of a statement, in their order, before it makes the first. This one fails. */
+static const char ONLY_CHECK[] = ", SESSION character_set_results = '?'";
+
+/* Without a line, a start derives them from other settings or the machine, and SET GLOBAL = DEFAULT does not. */
+static const char DERIVED[] = "@(log_slow_@(filter|*_statements)|log_queries_"
+                              "not_using_indexes|thread_pool_size)";
 
 /* Their plugin warns also if it has only taken a user from its other list. */
 static const char REMARKED[] = "server_audit_@(in|ex)cl_users";
@@ -92,21 +108,61 @@ static bool follow_start(const struct mysql_session *session, const char *name)
            repeat_lines(session, "collation_server");
 }
 
-/* `value` is spelled as in a file, or NULL for the default. */
-static bool assign(struct mysql_conn *conn, const char *name, const char *value)
+static bool set_global(struct mysql_conn *conn, const char *name,
+                       const char *sql, bool rehearses)
 {
+    return mysql_conn_exec(conn, "SET GLOBAL %s = %s%s", name, sql,
+                           rehearses ? ONLY_CHECK : "") ||
+           (rehearses && mysql_conn_errno(conn) == UNKNOWN_CHARSET);
+}
+
+/* `value` is spelled as in a file, or NULL for the default. Some variables show NULL as empty, and take only that. */
+static bool assign_or_rehearse(struct mysql_conn *conn, const char *name,
+                               const char *value, bool rehearses)
+{
+    char product[64];
+
     if (value == NULL)
-        return mysql_conn_exec(conn, "SET GLOBAL %s = DEFAULT", name);
-    if (mysql_conn_exec(conn, "SET GLOBAL %s = %s", name,
-                        mysql_conn_quote(conn, value)))
+        return set_global(conn, name, "DEFAULT", rehearses);
+    if (set_global(conn, name, mysql_conn_quote(conn, value), rehearses))
         return true;
+    if (*value == '\0')
+        return set_global(conn, name, "NULL", rehearses);
     const uint64_t unit = mysql_variable_unit_of(value);
 
-    if (unit > 1)
-        return mysql_conn_exec(conn, "SET GLOBAL %s = %.*s * %ju", name,
-                               (int)strlen(value) - 1, value, (uintmax_t)unit);
+    if (unit > 1) {
+        snprintf(product, sizeof product, "%ju * %ju",
+                 strtoumax(value, NULL, 10), (uintmax_t)unit);
+        return set_global(conn, name, product, rehearses);
+    }
     return config_task_matches("@(?(-)+([0-9.])|true|false)", value) &&
-           mysql_conn_exec(conn, "SET GLOBAL %s = %s", name, value);
+           set_global(conn, name, value, rehearses);
+}
+
+static bool assign(struct mysql_conn *conn, const char *name, const char *value)
+{
+    return assign_or_rehearse(conn, name, value, false);
+}
+
+void mysql_variable_rehearse(struct mysql_conn *conn,
+                             struct config_setting *setting)
+{
+    const char *value = setting->value;
+
+    if (!mysql_conn_is_mariadb(conn) || !setting->known || setting->restarts ||
+        setting->rereads || setting->refusal.len > 0 ||
+        (value != NULL && strcmp(value, buf_text(&setting->running)) == 0) ||
+        assign_or_rehearse(conn, setting->name, value, true) ||
+        !mysql_conn_is_refusal(conn))
+        return;
+    /* Without Galera, its settings are refused whatever their values. */
+    setting->restarts = value == NULL || *value == '\0' ||
+                        mysql_conn_errno(conn) == ONLY_SESSION ||
+                        config_task_matches("wsrep_*", setting->name);
+    if (setting->restarts)
+        return;
+    buf_printf(&setting->refusal, "is refused: ");
+    config_secret_hide(mysql_conn_error(conn), &setting->refusal);
 }
 
 /*
@@ -153,7 +209,7 @@ static void judge_warnings(struct mysql_conn *conn, const char *word,
     else if (code == ADJUSTED && value != NULL &&
              mysql_variable_is_near(value, show(conn, name)))
         printf("note\tThe server rounds %s to %s.\n", name, show(conn, name));
-    else if (code == CONFLICT || code == ADJUSTED ||
+    else if (code == CONFLICT || code == ADJUSTED || code == NO_QUERY_CACHE ||
              (code == OF_PLUGIN && (!config_task_matches(REMARKED, name) ||
                                     strcmp(show(conn, name), before) == 0)))
         buf_printf(error, "%s", buf_text(&message));
@@ -163,16 +219,23 @@ static void judge_warnings(struct mysql_conn *conn, const char *word,
     buf_free(&message);
 }
 
+void mysql_variable_spellings(const char *name,
+                              char pattern[MYSQL_VARIABLE_PATTERN_BYTES])
+{
+    static const char *const synonyms[] = {MYSQL_SYNONYMS, NULL};
+
+    snprintf(pattern, MYSQL_VARIABLE_PATTERN_BYTES,
+             "?(skip_|disable_|enable_)%s", settings_family_of(synonyms, name));
+}
+
 /* The last option of the files that sets the variable, under either of its names; or NULL. */
 static const char *find_last(const struct ocf *ocf, const char *name)
 {
-    static const char *const synonyms[] = {MYSQL_SYNONYMS, NULL};
     const struct argv *options =
         &mysql_config_read(ocf, MYSQL_CONFIG_ASK_MS)->options;
-    char pattern[CONFIG_NAME_BYTES + 32], found[CONFIG_NAME_BYTES];
+    char pattern[MYSQL_VARIABLE_PATTERN_BYTES], found[CONFIG_NAME_BYTES];
 
-    snprintf(pattern, sizeof pattern, "?(skip_|disable_|enable_)%s",
-             settings_family_of(synonyms, name));
+    mysql_variable_spellings(name, pattern);
     for (size_t i = options->count; i-- > 0;) {
         mysql_variable_name_of(options->words[i], found);
         if (config_task_matches(pattern, found))
@@ -192,6 +255,9 @@ static int find_remaining(const struct mysql_session *session,
     const char *option = find_last(session->ocf, name);
     struct argv listed = {0};
 
+    if (config_task_matches(DERIVED, name))
+        return mysql_preview_read(
+            session, mysql_option_files_main(session->ocf), name, value);
     if (option == NULL)
         return 0;
     if (config_task_value_of(option) != NULL) {

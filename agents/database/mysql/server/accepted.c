@@ -50,6 +50,7 @@ struct options {
     char datadir[MYSQL_PATH_BYTES];
     char why[WHY_BYTES]; /* the error in the files; or "" */
     bool replaces_kept;  /* if they are accepted */
+    bool edited;         /* they may no longer load a plugin that runs */
 };
 
 /* --- reading --- */
@@ -267,8 +268,12 @@ static bool write_rehearsal(const struct options *options, const char *file)
     struct buf text = {0};
     bool ok = conn == NULL ||
               mysql_conn_exec(
-                  conn, "SELECT plugin_name FROM information_schema.plugins "
-                        "WHERE plugin_library IS NOT NULL");
+                  conn,
+                  "SELECT plugin_name FROM information_schema.plugins "
+                  "WHERE plugin_library IS NOT NULL%s",
+                  options->edited && mysql_conn_is_mariadb(conn)
+                      ? " AND plugin_name IN (SELECT name FROM mysql.plugin)"
+                      : "");
 
     for (; conn != NULL && *mysql_conn_text(conn, "plugin_name") != '\0';
          mysql_conn_next(conn))
@@ -474,7 +479,8 @@ static bool judge_pending(struct options *options)
 bool mysql_accepted_write_rehearsal(const struct mysql_session *session,
                                     const char *main_file, const char *name)
 {
-    struct options options = {.ocf = session->ocf, .session = session};
+    struct options options = {
+        .ocf = session->ocf, .session = session, .edited = true};
 
     mysql_option_files_read_with(session->ocf, main_file, &options.files);
     add_as_lines(ocf_text(session->ocf, MYSQL_OPTIONS), &options.files.lines);

@@ -8,6 +8,7 @@
         "@(slow_query_log|log_slow_query)",                                    \
         "@(slow_query_log|log_slow_query)_file",                               \
         "@(long|log_slow)_query_time", "?(log_slow_)min_examined_row_limit",   \
+        "tmp_?(memory_)table_size", "@(alter_algorithm|old_alter_table)",      \
         "?(default_)storage_engine", "@(tx|transaction)_isolation"
 
 #endif
