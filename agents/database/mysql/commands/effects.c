@@ -145,7 +145,11 @@ static void judge_name(struct mysql_conn *conn, struct config_setting *setting)
     if (!mysql_conn_exec(conn, "SET SESSION %s = %s",
                          zone ? "time_zone" : setting->name,
                          mysql_conn_quote(conn, setting->value)))
-        buf_printf(&setting->refusal, "is refused: %s", mysql_conn_error(conn));
+        buf_printf(&setting->refusal, "is refused: %s%s",
+                   mysql_conn_error(conn),
+                   zone ? ""
+                        : ". If it needs a plugin, load that with a command of "
+                          "its own first");
 }
 
 static bool is_choice(const char *choices, const char *word, size_t len)

@@ -150,12 +150,14 @@ static void look_for_plugin(struct mysql_conn *conn,
             "uninstall it, or reset the setting that loads it");
 }
 
-/* SET GLOBAL takes no list of InnoDB's counters, and turns none off. */
+/* SET GLOBAL takes no list of InnoDB's counters, and no undo could take it back. */
 static bool needs_start_for_counters(struct config_setting *setting)
 {
-    return strcmp(setting->name, "innodb_monitor_enable") == 0 &&
-           (setting->value == NULL || strpbrk(setting->value, ",; ") != NULL ||
-            setting->running.len > 0);
+    return config_task_matches("innodb_monitor_@(disable|reset*)",
+                               setting->name) ||
+           (strcmp(setting->name, "innodb_monitor_enable") == 0 &&
+            (setting->value == NULL || strpbrk(setting->value, ",; ") != NULL ||
+             setting->running.len > 0));
 }
 
 static bool has_keys(struct mysql_conn *conn)
@@ -271,9 +273,16 @@ static int look(void *context, struct config_setting *setting)
     refuse_spelling(setting);
     mysql_variable_rehearse(conn, setting);
     /* A line under another name counts too, but not for the refusal above. */
+    const bool has_own = setting->place.len > 0;
+
     mysql_variable_spellings(setting->name, names);
     find_place(session->ocf, mysql_option_files_main(session->ocf), names,
                &setting->place);
+    if (setting->value == NULL && !has_own && setting->place.len > 0 &&
+        setting->refusal.len == 0)
+        buf_printf(&setting->refusal,
+                   "has another name in %s: reset only that name",
+                   buf_text(&setting->place));
     return 0;
 }
 
@@ -440,13 +449,17 @@ static int check_query_cache(const struct mysql_session *session,
 }
 
 /* The server calls a variable unknown if it has no option, although SHOW VARIABLES lists it. */
-static int refuse_start(struct mysql_conn *conn, const char *error)
+static int refuse_start(struct mysql_conn *conn, const char *error,
+                        const char *const *words)
 {
     const char *unknown = strstr(error, "unknown variable '");
-    char name[64];
+    char name[64] = "", given[CONFIG_NAME_BYTES] = "-";
 
-    if (unknown != NULL &&
-        sscanf(unknown, "unknown variable '%63[a-z0-9_]", name) == 1 &&
+    if (unknown != NULL)
+        sscanf(unknown, "unknown variable '%63[a-z0-9_]", name);
+    for (; *words != NULL && strcmp(given, name) != 0; words++)
+        mysql_variable_name_of(*words, given);
+    if (strcmp(given, name) == 0 &&
         mysql_conn_exec(conn, "SELECT @@GLOBAL.%s, @@SESSION.%s", name, name))
         return ORDER_TASK_FAIL("%s is only a variable, and no option file can "
                                "set it: let the clients set it in their "
@@ -482,7 +495,7 @@ static int try_file(void *context, const char *path, const char *const *words)
     unlink(rehearsal);
     argv_free(&overrides);
     if (rc != 0)
-        return refuse_start(session->conn, error);
+        return refuse_start(session->conn, error, words);
     return check_query_cache(session, path, words) != 0 ||
            check_resets(session, path, words) != 0 ||
            mysql_outcome_check(session, path, words) != 0;

@@ -149,7 +149,9 @@ void mysql_variable_rehearse(struct mysql_conn *conn,
 {
     const char *value = setting->value;
 
-    if (!mysql_conn_is_mariadb(conn) || !setting->known || setting->restarts ||
+    /* InnoDB takes that table as soon as it checks the name. */
+    if (strcmp(setting->name, "innodb_ft_aux_table") == 0 ||
+        !mysql_conn_is_mariadb(conn) || !setting->known || setting->restarts ||
         setting->rereads || setting->refusal.len > 0 ||
         (value != NULL && strcmp(value, buf_text(&setting->running)) == 0) ||
         assign_or_rehearse(conn, setting->name, value, true) ||
