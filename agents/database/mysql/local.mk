@@ -32,6 +32,7 @@ driver_sources += \
 	agents/database/mysql/commands/preview.c agents/database/mysql/commands/preview.h \
 	agents/database/mysql/commands/cautions.def \
 	agents/database/mysql/commands/reconfigure.c agents/database/mysql/commands/reconfigure.h \
+	agents/database/mysql/commands/trial_login.c agents/database/mysql/commands/trial_login.h \
 	agents/database/mysql/commands/upgrade.c agents/database/mysql/commands/upgrade.h \
 	agents/database/mysql/commands/variable.c agents/database/mysql/commands/variable.h \
 	agents/database/mysql/copy/adoption.c agents/database/mysql/copy/adoption.h \
