@@ -33,18 +33,28 @@
 #define LACKS(names, found)                                                    \
     "SELECT n FROM " names                                                     \
     " n WHERE n <> '' AND NOT EXISTS (SELECT FROM " found ")"
-#define PRELOADS(name)                                                         \
+#define SEPARATOR "'([\", ]|[$]libdir/|[.]so\\M)+'"
+/* A new list replaces the old one, which may be in an included file, and so not in the plan. */
+#define LOSES(name, text)                                                      \
     {                                                                          \
         name,                                                                  \
-            "SELECT regexp_split_to_table(current_setting('" name              \
-            "'), '[\", ]+') EXCEPT SELECT regexp_split_to_table(v || ',', "    \
-            "'[\", ]+')",                                                      \
-            "no longer loads", false                                           \
+            "SELECT n FROM regexp_split_to_table(current_setting('" name       \
+            "', true), " SEPARATOR                                             \
+            ") n WHERE n !~* '^(-.*|none|)$' AND NOT ARRAY[lower(n), 'all'] "  \
+            "&& regexp_split_to_array(lower(v), " SEPARATOR ")",               \
+            text, false                                                        \
     }
+#define PRELOADS(name) LOSES(name, "no longer loads")
+/* The names of a list, as the server reads them. */
+#define IDENTIFIERS                                                            \
+    "unnest(ARRAY(SELECT coalesce(m[1], lower(m[2])) FROM regexp_matches(v, "  \
+    "'\"([^\"]*)\"|([^\\s,\"]+)', 'g') m))"
+#define NO_DATABASE "names a database that does not exist"
+#define NO_ROLE "names a role that does not exist"
 #define DELAYS                                                                 \
     "is meant for debuggers, and can make a server count as failed, because "  \
     "the agent's logins also wait"
-#define TABLESPACE "pg_tablespace WHERE lower(spcname) = lower(n)"
+#define TABLESPACE "pg_tablespace WHERE spcname = n"
 #define IGNORED "names a tablespace that is ignored until it exists"
 /* The roles `r` that may not use a tablespace `t` of `names`. */
 #define BARRED(names, condition)                                               \
@@ -57,7 +67,6 @@
     "(datdba = r.oid OR d.oid IN (SELECT dbid FROM pg_shdepend WHERE "         \
     "refobjid = r.oid AND deptype = 'o' AND classid IN "                       \
     "('pg_class'::regclass, 'pg_namespace'::regclass))))"
-#define TABLESPACES "regexp_split_to_table(v, '\"? *, *\"?|^\"|\"$')"
 #define NOT_HERE "makes statements fail in each database that lacks"
 /* Each row is an array of a map, a system user and a role. A server starts without that file. */
 #define MAPPING_FIELD "((?:\"[^\"\\n]*\"|[^\\s#\"])+)"
@@ -82,17 +91,39 @@ static const struct effect {
      "read-only default, run on the primary",
      true},
     TIME_LIMIT("statement_timeout"),
+    {"statement_timeout",
+     "SELECT DISTINCT format('%s in %s', usename, datname) FROM "
+     "pg_stat_activity WHERE backend_type = 'client backend' AND state = "
+     "'active' AND v::int > 0 AND now() - query_start > v::int * interval '1 "
+     "ms'",
+     "is less than the present statements of these clients have already taken",
+     false},
     TIME_LIMIT("transaction_timeout"),
     TIME_LIMIT("idle_session_timeout"),
     TIME_LIMIT("idle_in_transaction_session_timeout"),
     {"default_tablespace", LACKS("btrim(v)", TABLESPACE), IGNORED, false},
-    {"temp_tablespaces", LACKS(TABLESPACES, TABLESPACE), IGNORED, false},
+    {"temp_tablespaces", LACKS(IDENTIFIERS, TABLESPACE), IGNORED, false},
+    {"default_tablespace",
+     "SELECT datname FROM pg_database d JOIN pg_tablespace t ON t.oid = "
+     "dattablespace WHERE spcname = v AND d.oid >= 16384",
+     "makes the creation of partitioned tables and their indexes fail where it "
+     "names the database's own tablespace. An empty value does not. Those "
+     "databases are",
+     false},
+    {"cron.database_name", LACKS("btrim(v)", "pg_database WHERE datname = n"),
+     NO_DATABASE, false},
+    {"pg_partman_bgw.dbname",
+     LACKS(IDENTIFIERS, "pg_database WHERE datname = n"), NO_DATABASE, false},
+    {"pg_partman_bgw.role", LACKS("btrim(v)", "pg_roles WHERE rolname = n"),
+     NO_ROLE, false},
+    {"pgaudit.role", LACKS("btrim(v)", "pg_roles WHERE rolname = n"), NO_ROLE,
+     false},
     {"default_tablespace", BARRED("btrim(v)", OWNS_ELSEWHERE),
      "makes CREATE TABLE and CREATE INDEX fail for these owners, until you "
      "GRANT CREATE ON TABLESPACE to them",
      false},
     {"temp_tablespaces",
-     BARRED(TABLESPACES, "rolcanlogin AND NOT rolreplication AND rolname !~ "
+     BARRED(IDENTIFIERS, "rolcanlogin AND NOT rolreplication AND rolname !~ "
                          "'^hotwarm' AND spcname <> 'pg_default'"),
      "has a tablespace that is silently skipped for these roles, until you "
      "GRANT CREATE ON TABLESPACE to them",
@@ -138,6 +169,12 @@ static const struct effect {
      "leaves too few slots for the agent, so a full copy of a standby can "
      "lose its WAL, and fail. Set at least",
      false},
+    {"max_wal_senders",
+     "SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'walsender' "
+     "HAVING count(*) >= greatest(v::int, 20)",
+     "leaves no room beside the present connections for replication, whose "
+     "number is",
+     false},
     {"max_active_replication_origins", ORIGINS,
      "is too low for the replication origins", true},
     {"max_logical_replication_workers", SUBSCRIPTIONS("0"),
@@ -158,10 +195,13 @@ static const struct effect {
     PRELOADS("shared_preload_libraries"),
     PRELOADS("session_preload_libraries"),
     PRELOADS("local_preload_libraries"),
+    LOSES("log_destination", "no longer writes to"),
+    LOSES("pgaudit.log", "no longer lists"),
+    LOSES("pg_partman_bgw.dbname", "no longer maintains the partitions in"),
     {"unix_socket_permissions",
      "SELECT DISTINCT usename FROM pg_stat_activity WHERE client_port = -1 AND "
      "usesysid <> 10 AND usename <> session_user AND usename !~ '^hotwarm' AND "
-     "v !~ '[2367]$'",
+     "v::int & 2 = 0",
      "locks out these clients of the socket, unless they run as root, as the "
      "server's user, or in a group that it admits",
      false},
@@ -214,6 +254,15 @@ int pgsql_effects_read(const struct pgsql_paths *paths, const char *path,
     return rc;
 }
 
+/* A library's setting that the file lacks is empty. */
+static int read_or_empty(const struct pgsql_paths *paths, const char *path,
+                         const char *name, struct buf *value)
+{
+    const int rc = pgsql_effects_read(paths, path, name, value);
+
+    return strchr(name, '.') != NULL ? 0 : rc;
+}
+
 static int judge(struct pgsql_conn *conn, const struct effect *effect,
                  const char *value)
 {
@@ -250,7 +299,7 @@ static bool keeps_value(const struct pgsql_paths *paths, const char *present,
                         const char *name, const char *value)
 {
     struct buf old = {0};
-    const bool same = pgsql_effects_read(paths, present, name, &old) == 0 &&
+    const bool same = read_or_empty(paths, present, name, &old) == 0 &&
                       strcmp(buf_text(&old), value) == 0;
 
     buf_free(&old);
@@ -386,7 +435,7 @@ static bool will_be(const struct pgsql_paths *paths, const char *path,
                     const char *name, const char *pattern)
 {
     struct buf value = {0};
-    const bool is = pgsql_effects_read(paths, path, name, &value) == 0 &&
+    const bool is = read_or_empty(paths, path, name, &value) == 0 &&
                     config_task_matches(pattern, buf_text(&value));
 
     buf_free(&value);
@@ -423,6 +472,21 @@ static const struct need {
      "logging_collector", "off", "is off"},
     {"log_destination", "*@(csv|json)log*", "logging_collector", "off",
      "is off"},
+    {"log_rotation_size", "!(0)", "log_filename", "!(*%[HIMRSTcs]*)",
+     "has no time of day"},
+    {"log_rotation_age", "[1-9]?([0-9])?([0-9])", "log_filename",
+     "!(*%[HIMRSTcs]*)", "has no time of day"},
+    {"auto_explain.!(log_min_duration)", "*", "auto_explain.log_min_duration",
+     "?(-1)", "is -1"},
+    {"auto_explain.log_@(buffers|timing|triggers|wal)", CONFIG_CAUTION_ON,
+     "auto_explain.log_analyze", "?(" CONFIG_CAUTION_OFF ")", "is off"},
+    {"jit_*", "*", "jit", "off", "is off"},
+    {"geqo_*", "*", "geqo", "off", "is off"},
+    {"autovacuum_@(naptime|*_threshold|*_scale_factor)", "*", "autovacuum",
+     "off", "is off"},
+    {"huge_page_size", "!(0)", "huge_pages", "off", "is off"},
+    {"ssl_@(ciphers|dh_params_file)", "?*", "ssl_min_protocol_version",
+     "TLSv1.3", "is TLSv1.3"},
     {"syslog_*", "*", "log_destination", "!(*syslog*)", "lacks syslog"},
     {"log_statement_sample_rate", "*", "log_min_duration_sample", "-1",
      "is -1"},
@@ -435,6 +499,50 @@ static const struct need {
     {"wal_summary_keep_time", "*", "summarize_wal", "off", "is off"},
     {"io_workers", "*", "io_method", "!(worker)", "is not worker"}};
 
+/* The server shows any value of `name`, but uses at most that percentage of `limit`. */
+static const struct cap {
+    const char *name, *limit;
+    int percent;
+} caps[] = {
+    {"max_@(parallel|logical_replication)_workers", "max_worker_processes",
+     100},
+    {"max_parallel_@(workers_per_gather|maintenance_workers)",
+     "max_parallel_workers", 100},
+    {"max_*_workers_per_subscription", "max_logical_replication_workers", 100},
+    {"autovacuum_max_workers", "autovacuum_worker_slots", 100},
+    {"io_combine_limit", "io_max_combine_limit", 100},
+    {"min_wal_size", "max_wal_size", 100},
+    {"vacuum_freeze_min_age", "autovacuum_freeze_max_age", 50},
+    {"vacuum_freeze_table_age", "autovacuum_freeze_max_age", 95},
+    {"vacuum_multixact_freeze_min_age", "autovacuum_multixact_freeze_max_age",
+     50},
+    {"vacuum_multixact_freeze_table_age", "autovacuum_multixact_freeze_max_age",
+     95}};
+
+static void note_caps(const struct pgsql_session *session, const char *path,
+                      const char *name)
+{
+    for (size_t i = 0; i < sizeof caps / sizeof caps[0]; i++) {
+        const struct cap *cap = &caps[i];
+        struct buf value = {0}, limit = {0};
+
+        if (config_task_matches(cap->name, name) &&
+            PGSQL_CONN_HOLDS(session->conn,
+                             "current_setting('%s', true) IS NOT NULL",
+                             cap->limit) &&
+            pgsql_effects_read(&session->paths, path, name, &value) == 0 &&
+            pgsql_effects_read(&session->paths, path, cap->limit, &limit) ==
+                0 &&
+            atoll(buf_text(&value)) * 100 >
+                atoll(buf_text(&limit)) * cap->percent)
+            printf("note\tThe new %s does not work in full until you raise %s, "
+                   "which limits it.\n",
+                   name, cap->limit);
+        buf_free(&value);
+        buf_free(&limit);
+    }
+}
+
 /* It is only a note, because the other setting often follows in a second command. The command line overrides the file. */
 void pgsql_effects_note_needs(const struct pgsql_session *session,
                               const char *path, const char *const *words)
@@ -446,6 +554,7 @@ void pgsql_effects_note_needs(const struct pgsql_session *session,
         if (strchr(*words, '=') == NULL)
             continue;
         snprintf(name, sizeof name, "%.*s", (int)strcspn(*words, "="), *words);
+        note_caps(session, path, name);
         for (size_t i = 0; i < sizeof needs / sizeof needs[0]; i++) {
             const struct need *need = &needs[i];
 
@@ -460,6 +569,38 @@ void pgsql_effects_note_needs(const struct pgsql_session *session,
                        need->other, need->lack);
         }
     }
+}
+
+/* A process keeps the locales, limits, groups and mounts of its start. A reload only logs what fails. */
+int pgsql_effects_try_running(const struct pgsql_session *session,
+                              const char *path, const char *const *words)
+{
+    struct pgsql_conn *conn = session->conn;
+    char name[CONFIG_NAME_BYTES];
+    bool works = true;
+
+    for (; works && *words != NULL; words++) {
+        const char *value = config_task_value_of(*words);
+
+        if (value == NULL || *value == '\0')
+            continue;
+        char *quoted = mem_calloc(2, strlen(value) + 2);
+
+        config_task_name_of(*words, name);
+        if (config_task_matches("@(lc_+([a-z])|max_stack_depth)", name))
+            works = pgsql_conn_query(conn, "SELECT set_config('%s', %s, true)",
+                                     name, pgsql_conn_quote(value, quoted));
+        else if (config_task_matches("ssl_+([a-z_])_file", name) &&
+                 will_be(&session->paths, path, "ssl", "on"))
+            works =
+                pgsql_conn_query(conn, "SELECT pg_read_binary_file(%s, 0, 0)",
+                                 pgsql_conn_quote(value, quoted));
+        free(quoted);
+    }
+    return !works && ORDER_TASK_FAIL("only a newly started server can use this "
+                                     "%s (%s). First type: hotwarm restart %s",
+                                     name, pgsql_conn_error(conn),
+                                     ocf_instance(session->ocf));
 }
 
 void pgsql_effects_warn_of_lists(const struct pgsql_paths *paths,
@@ -503,11 +644,12 @@ int pgsql_effects_check_settings(struct pgsql_session *session,
     for (size_t i = 0; rc == 0 && i < sizeof effects / sizeof effects[0]; i++) {
         const char *name = effects[i].name;
 
-        if (!PGSQL_CONN_HOLDS(session->conn,
+        if (strchr(name, '.') == NULL &&
+            !PGSQL_CONN_HOLDS(session->conn,
                               "current_setting('%s', true) IS NOT NULL", name))
             continue;
         buf_reset(&value);
-        rc = pgsql_effects_read(&session->paths, path, name, &value);
+        rc = read_or_empty(&session->paths, path, name, &value);
         if (rc == 0 &&
             !keeps_value(&session->paths, present, name, buf_text(&value)))
             rc = judge(session->conn, &effects[i], buf_text(&value));

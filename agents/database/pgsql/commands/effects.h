@@ -24,8 +24,13 @@ bool pgsql_effects_tls_needs_start(const struct pgsql_session *session,
 /* Prints a warning if the reload would also put edits by hand in force. */
 void pgsql_effects_name_edited_files(struct pgsql_conn *conn);
 
-/* Prints a note for each NAME=VALUE of `words` that does nothing without another setting, which that file lacks. */
+/* Prints a note for each NAME=VALUE of `words` that does nothing without another setting, which that file lacks,
+ * or that another one limits. */
 void pgsql_effects_note_needs(const struct pgsql_session *session,
+                              const char *path, const char *const *words);
+
+/* Fails as a task does for a NAME=VALUE of `words` that a start with that file takes, but the running server does not. */
+int pgsql_effects_try_running(const struct pgsql_session *session,
                               const char *path, const char *const *words);
 
 /* Prints a warning if that file trusts an authority whose revocation list it lacks. */

@@ -58,7 +58,8 @@
  * `external` method, something other than the server decides. */
 #define VERDICT                                                                \
     "(SELECT NOT " FAILS " AS admitted, CASE WHEN NOT vague AND method ~ "     \
-    "'^(ident|peer|ldap|pam|gss|radius|oauth)$' THEN method END AS external, " \
+    "'^(ident|peer|ldap|pam|gss|radius|oauth)$' OR NOT vague AND method = "    \
+    "'cert' AND NOT c.uncertified THEN method END AS external, "               \
     "encode(sha256(textsend(f[array_position(f, method):]::text)), 'hex') AS " \
     "options FROM rule WHERE CASE WHEN " FAILS " THEN " MATCHES                \
     " ELSE " MAY_MATCH " END ORDER BY n LIMIT 1) verdict"
@@ -249,7 +250,10 @@ static void name_old_hashes(struct pgsql_conn *conn, const char *path,
     "(users)) AND (type = 'local' OR address = 'all' OR coalesce(r.net <<= "   \
     "net, address = r.address))"
 
-/* The server loads a rule that an earlier one hides, and never uses it. */
+/* The method of that rule, with its options. */
+#define DEMANDS(rule) rule ".f[array_position(" rule ".f, " rule ".method):]"
+
+/* The server loads a rule that an earlier one hides, and never uses it. One of the two must be new. */
 static void name_hidden_rules(struct pgsql_conn *conn, const char *path,
                               const char *present)
 {
@@ -257,18 +261,72 @@ static void name_hidden_rules(struct pgsql_conn *conn, const char *path,
 
     for (bool more = pgsql_conn_query(
              conn,
-             RULES "SELECT " BOTH " FROM rule r, LATERAL (SELECT * FROM "
-                   "rule WHERE n < r.n AND " COVERS " ORDER BY n LIMIT "
-                   "1) e WHERE e.method <> r.method AND r.f NOT IN "
-                   "(" RULES "SELECT f FROM rule) ORDER BY r.n",
+             RULES
+             ", former AS (" RULES "SELECT f FROM rule) SELECT " BOTH
+             ", (r.f IN (TABLE former))::int AS old, (e.method = "
+             "r.method)::int AS alike FROM rule r, LATERAL (SELECT * FROM "
+             "rule WHERE n < r.n AND " COVERS " ORDER BY n LIMIT "
+             "1) e WHERE " DEMANDS("e") " <> " DEMANDS(
+                 "r") " AND (r.f NOT IN (TABLE former) OR e.f NOT IN (TABLE "
+                      "former)) ORDER BY r.n",
              pgsql_conn_quote(path, quoted[0]),
              pgsql_conn_quote(present, quoted[1]));
          more && *pgsql_conn_text(conn, "r") != '\0';
-         more = pgsql_conn_next(conn))
-        printf("warning\tThe rule \"%s\" has no effect, because \"%s\" comes "
-               "earlier and matches all its clients. To put it at the top, use "
-               "hba add --first.\n",
-               pgsql_conn_text(conn, "r"), pgsql_conn_text(conn, "e"));
+         more = pgsql_conn_next(conn)) {
+        const char *hidden = pgsql_conn_text(conn, "r"),
+                   *earlier = pgsql_conn_text(conn, "e");
+        const bool alike = pgsql_conn_number(conn, "alike") == 1;
+
+        if (pgsql_conn_number(conn, "old") == 1)
+            printf("note\tThe rule \"%s\" no longer counts, because the new "
+                   "\"%s\" comes earlier and matches all its clients.\n",
+                   hidden, earlier);
+        else
+            printf("%s\tThe rule \"%s\" has no effect, because \"%s\"%s comes "
+                   "earlier and matches all its clients. To put it at the top, "
+                   "use hba add --first.\n",
+                   alike ? "note" : "warning", hidden, earlier,
+                   alike ? " with other options" : "");
+    }
+}
+
+/* Takes the path. RULES has none of these while TLS is off. */
+#define TLS_RULES                                                              \
+    "SELECT regexp_matches(encode(pg_read_binary_file(%s), 'escape'), '^[ "    \
+    "\\t]*hostssl\\s.*', 'gn')"
+
+/* The server loads a new rule that can match nobody. Its database or role may be created later. */
+static void name_idle_rules(struct pgsql_conn *conn, const char *path,
+                            const char *present)
+{
+    char quoted[2][2 * PATH_MAX + 64];
+    const char *wanted = pgsql_conn_quote(path, quoted[0]),
+               *former = pgsql_conn_quote(present, quoted[1]);
+
+    if (PGSQL_CONN_HOLDS(
+            conn,
+            "NOT current_setting('ssl')::bool AND EXISTS (" TLS_RULES
+            " EXCEPT " TLS_RULES ")",
+            wanted, former))
+        puts("warning\tA new hostssl rule has no effect while ssl is off.");
+    if (pgsql_conn_query(
+            conn,
+            RULES
+            ", added AS (SELECT * FROM rule WHERE NOT vague AND f NOT IN "
+            "(" RULES "SELECT f FROM rule)) "
+            "SELECT string_agg(name, ', ' ORDER BY name) AS list FROM (SELECT "
+            "'database ' || d FROM added, unnest(dbs) d WHERE d !~ "
+            "'^(all|replication|same(user|role|group))$|^[@/]' AND d NOT IN "
+            "(SELECT datname FROM pg_database) "
+            "UNION SELECT 'role ' || u FROM added, unnest(users) u WHERE u !~ "
+            "'^all$|^[@/]' AND NOT EXISTS (SELECT FROM pg_roles WHERE u = '+' "
+            "|| rolname OR u = rolname AND rolcanlogin)) idle (name)",
+            wanted, former) &&
+        *pgsql_conn_text(conn, "list") != '\0')
+        printf(
+            "note\tA new rule names what does not exist or cannot log in: %s. "
+            "Letter case counts, and the members of a group are +GROUP.\n",
+            pgsql_conn_text(conn, "list"));
 }
 
 /* An old file may have a rule twice in different spellings, or a wider one too. Only admissions are named,
@@ -387,6 +445,7 @@ int pgsql_effects_rules_check(const struct pgsql_session *session,
     if (check_clients(session, path, present) != 0)
         return 1;
     name_hidden_rules(conn, path, present);
+    name_idle_rules(conn, path, present);
     name_remaining_rules(conn, path, present);
     name_old_hashes(conn, path, present);
     name_missing_maps(session, path, present);

@@ -33,7 +33,8 @@ static const char AGENTS[] =
     "SELECT CASE WHEN source ~ '^(client|global|user|database)' THEN "         \
     "coalesce(given, boot_val) WHEN n ~ '^tcp_[^.]*$' THEN reset_val ELSE "    \
     "current_setting(n, true) END AS running, "                                \
-    "s.name, place, altered::int, (context = 'postmaster')::int AS restarts, " \
+    "s.name, unit, place, altered::int, (context = 'postmaster')::int AS "     \
+    "restarts, "                                                               \
     "(context = 'internal')::int AS fixed, "                                   \
     "pending_restart::int, (source = 'command line' AND n "                    \
     "!~ " PGSQL_STANDBY_SETTINGS_LIMITS ")::int AS passed, "                   \
@@ -130,10 +131,12 @@ static void note_own_values(struct pgsql_conn *conn, const char *quoted_name,
 {
     if (pgsql_conn_query(
             conn,
-            "SELECT string_agg(concat_ws(' in ', 'role ' || rolname, 'database "
-            "' || datname), ', ') AS list FROM pg_db_role_setting LEFT JOIN "
-            "pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = "
-            "setdatabase, unnest(setconfig) s WHERE lower(split_part(s, '=', "
+            "SELECT string_agg(owner, ', ') AS list FROM (SELECT concat_ws(' "
+            "in ', 'role ' || rolname, 'database ' || datname), setconfig FROM "
+            "pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole LEFT "
+            "JOIN pg_database d ON d.oid = setdatabase UNION ALL SELECT "
+            "'tablespace ' || spcname, spcoptions FROM pg_tablespace) o "
+            "(owner, config), unnest(config) s WHERE lower(split_part(s, '=', "
             "1)) = %s",
             quoted_name) &&
         *pgsql_conn_text(conn, "list") != '\0')
@@ -164,6 +167,38 @@ static void warn_of_unreadable(struct config_setting *setting)
                    "%s writes the debugging messages of all processes to the "
                    "log, which can fill its disk.",
                    name);
+    else if (value != NULL && strcmp(name, "log_min_messages") == 0 &&
+             config_task_matches("@(log|fatal|panic)", value))
+        buf_printf(&setting->warning,
+                   "%s ranks this level above error, so failed statements are "
+                   "no longer logged.",
+                   name);
+}
+
+/* Values that mean something else than they seem to. `unit` is that of a bare number, or "". */
+static void warn_of_spelling(struct config_setting *setting, const char *unit)
+{
+    const char *name = setting->name, *value = setting->value;
+
+    if (strcmp(name, "datestyle") == 0 &&
+        !config_task_matches("@(*,*|german)", value))
+        buf_printf(&setting->warning,
+                   "A reload keeps the part of datestyle that this value "
+                   "lacks, but the next start takes it from \"ISO, MDY\". Give "
+                   "both the format and the order.");
+    if (*unit == '\0' || !config_task_matches("[1-9]*([0-9])", value))
+        return;
+    /* Whole minutes, if these were seconds, and no round number of milliseconds. */
+    if (strcmp(unit, "ms") == 0 &&
+        config_task_matches("!(wal_receiver)_timeout", name) &&
+        atoll(value) % 60 == 0 && atoll(value) % 500 != 0)
+        buf_printf(&setting->warning,
+                   "%s=%s counts milliseconds. For seconds, give %ss.", name,
+                   value, value);
+    else
+        buf_printf(&setting->notes,
+                   "note\t%s=%s has no unit, so it counts in %s.\n", name,
+                   value, unit);
 }
 
 static int look(void *context, struct config_setting *setting)
@@ -183,19 +218,22 @@ static int look(void *context, struct config_setting *setting)
     setting->known = pgsql_conn_number(conn, "known") == 1;
     if (setting->known && value != NULL &&
         *pgsql_conn_text(conn, "name") == '\0')
-        buf_printf(&setting->notes,
-                   "note\tNo loaded library knows %s, so its spelling is not "
-                   "checked.\n",
-                   name);
+        buf_printf(
+            &setting->notes,
+            "note\tNo loaded library knows %s. Check its spelling, and whether "
+            "its library has to be in shared_preload_libraries.\n",
+            name);
     if (ocf_given(session->ocf, DATABASE_BACKUP_EVERY) &&
         (value == NULL ? config_task_matches("archive_@(mode|command)", name)
          : strcmp(name, "archive_mode") == 0
-             ? !config_task_matches("@(on|always)", value)
+             ? !config_task_matches("@(" CONFIG_CAUTION_ON "|always)", value)
              : strcmp(name, "archive_command") == 0 &&
                    strstr(value, "pgbackrest") == NULL))
         buf_printf(&setting->notes,
                    "note\tWithout the present %s, backups will fail.\n", name);
     warn_of_unreadable(setting);
+    if (value != NULL)
+        warn_of_spelling(setting, pgsql_conn_text(conn, "unit"));
     setting->rereads = config_task_matches("ssl_@(cert|crl)_file", name);
     if (setting->rereads && value != NULL)
         config_certificate_warn(session->paths.data, value,
@@ -214,7 +252,7 @@ static int look(void *context, struct config_setting *setting)
         config_task_matches(AGENTS, name) ||
         is_in_options(session->ocf, name) ||
         (commits && value != NULL &&
-         !config_task_matches("@(on|remote_apply)", value)))
+         !config_task_matches("@(" CONFIG_CAUTION_ON "|remote_apply)", value)))
         refuse_agents(session->ocf, setting);
     else if (pgsql_conn_number(conn, "fixed") == 1)
         buf_printf(&setting->refusal, "cannot be changed");
@@ -259,6 +297,8 @@ static int try_file(void *context, const char *path, const char *const *words)
     argv_free(&argv);
     if (rc != 0 || session->conn == NULL)
         return rc;
+    if (words != NULL && pgsql_effects_try_running(session, path, words) != 0)
+        return 1;
     if (words != NULL)
         pgsql_effects_note_needs(session, path, words);
     if (tls)
