@@ -74,6 +74,7 @@ libagents_a_SOURCES = $(driver_sources) \
 	agents/database/runtime/budget.c agents/database/runtime/budget.h \
 	agents/database/order/config_certificate.c agents/database/order/config_certificate.h \
 	agents/database/server/pem.c agents/database/server/pem.h \
+	agents/database/order/config_edit.c agents/database/order/config_edit.h \
 	agents/database/order/config_file.c agents/database/order/config_file.h \
 	agents/database/order/config_caution.c agents/database/order/config_caution.h \
 	agents/database/order/config_secret.c agents/database/order/config_secret.h \

@@ -8,6 +8,7 @@
 #include "agents/common/callback.h"
 #include "agents/common/paths.h"
 #include "agents/common/runfile.h"
+#include "agents/database/order/config_edit.h"
 #include "agents/database/order/config_secret.h"
 #include "agents/database/runtime/durable.h"
 #include "agents/database/runtime/run_dir.h"
@@ -23,10 +24,9 @@ struct job {
     bool rules;
     struct config_file file;
     struct config_setting setting;
-    struct buf edited, added;
+    struct config_edit edit;
+    struct buf added;
     struct argv names; /* of the added lines */
-    bool
-        grouped; /* the last edit has left a line of that name under another heading */
     struct buf refusals, remedies;
     struct buf
         kept; /* ID, the text, and NAME=VALUE for each word; each is ended by NUL */
@@ -148,199 +148,6 @@ static bool is_in_force(struct config_setting *setting)
            strcmp(setting->value, buf_text(&setting->running)) == 0;
 }
 
-/* --- editing --- */
-
-static bool is_among(const char *pattern, const char *name)
-{
-    return pattern != NULL && config_task_matches(pattern, name);
-}
-
-static void add_line(const struct job *job, struct buf *text)
-{
-    const char quote = job->driver->quote;
-
-    if (job->driver->cumulative != NULL && *job->setting.value != '\0' &&
-        config_task_matches(job->driver->cumulative, job->setting.name))
-        buf_printf(text, "%s%s%c%c\n", job->setting.name, job->driver->equals,
-                   quote, quote);
-    buf_printf(text, "%s%s%s%c", job->setting.loose ? "loose-" : "",
-               job->setting.name, job->driver->equals, quote);
-    for (const char *at = job->setting.value; *at != '\0'; at++)
-        buf_printf(text, *at == quote || *at == '\\' ? "\\%c" : "%c", *at);
-    buf_printf(text, "%c\n", quote);
-}
-
-/*
- * A rival is an include, or the same setting under another heading that the
- * server reads or for several classes. The edit leaves it in place, and it would
- * override an earlier line. Returns the number of lines up to the last rival.
- */
-static size_t count_rivals(struct job *job, const struct argv *lines)
-{
-    const struct config_driver *driver = job->driver;
-    char name[CONFIG_NAME_BYTES];
-    bool other = false;
-    size_t count = 0;
-
-    job->grouped = false;
-    for (size_t i = 0; i < lines->count; i++) {
-        const char *line = lines->words[i] + strspn(lines->words[i], " \t");
-
-        driver->name_of(line, name);
-        if (*line == '[' && driver->groups != NULL)
-            other = strstr(line, driver->heading) != line &&
-                    config_task_matches(driver->groups, line);
-        const bool rival = other && strcasecmp(name, job->setting.name) == 0;
-
-        job->grouped |= rival;
-        if (rival || config_task_matches("*([ \t!])include*", line) ||
-            (strcmp(name, job->setting.name) == 0 &&
-             is_among(driver->classed, name)))
-            count = i + 1;
-    }
-    return count;
-}
-
-static bool has_other_class(const char *line, const char *value)
-{
-    char class[CONFIG_NAME_BYTES];
-
-    for (line += strcspn(line, " \t"); *line != '\0';
-         line += strcspn(line, " \t")) {
-        line += strspn(line, " \t\"'");
-        config_task_name_of(line, class);
-        if (isalpha((unsigned char)*class) && strcasestr(value, class) == NULL)
-            return true;
-    }
-    return false;
-}
-
-/* Whether a line for the present setting stays beside the new one. A value such as ITEM=OFF replaces
- * ITEM=ON, which could otherwise come later in the file, and win. */
-static bool adds_another(const struct job *job, const char *line)
-{
-    const char *value = job->setting.value, *old = line + strcspn(line, "=");
-
-    if (value != NULL && is_among(job->driver->classed, job->setting.name))
-        return has_other_class(line, value);
-    if (value == NULL || !is_among(job->driver->additive, job->setting.name))
-        return false;
-    const size_t len = strcspn(value, "=");
-
-    old += strspn(old, "= \t'\"");
-    /* The old line may be a list, as of several plugins. */
-    if (strchr(old, ';') != NULL && strchr(value, ';') == NULL)
-        return true;
-    return strncmp(old, value, len) != 0 ||
-           strchr("= \t\r'\"#", old[len]) == NULL;
-}
-
-/* The new line takes the place of the first old one that no rival follows. */
-static void edit_setting(struct job *job, const struct argv *lines)
-{
-    bool wanted = job->setting.value != NULL,
-         ours = job->driver->heading == NULL;
-    const size_t free_from = count_rivals(job, lines);
-    char name[CONFIG_NAME_BYTES];
-
-    for (size_t i = 0; i < lines->count; i++) {
-        const char *line = lines->words[i] + strspn(lines->words[i], " \t");
-
-        job->driver->name_of(line, name);
-        if (*line == '[' && job->driver->heading != NULL)
-            ours = strstr(line, job->driver->heading) == line;
-        if (!ours || strcasecmp(name, job->setting.name) != 0 ||
-            adds_another(job, line)) {
-            buf_printf(&job->edited, "%s\n", lines->words[i]);
-        } else if (wanted && i >= free_from) {
-            add_line(job, &job->edited);
-            wanted = false;
-        }
-    }
-    if (wanted && !ours)
-        buf_printf(&job->edited, "%s\n", job->driver->heading);
-    if (wanted)
-        add_line(job, &job->edited);
-}
-
-/* Blanks and comments do not count, except within quotes. */
-static bool is_same_rule(const char *one, const char *other)
-{
-    for (bool quoted = false;; quoted ^= *one++ == '"', other++) {
-        if (!quoted && strchr(" \t\r#", *one) != NULL &&
-            strchr(" \t\r#", *other) != NULL) {
-            one += strspn(one, " \t\r");
-            other += strspn(other, " \t\r");
-            if (strchr("#", *one) != NULL && strchr("#", *other) != NULL)
-                return true;
-        }
-        if (*one != *other || *one == '\0')
-            return false;
-    }
-}
-
-/* A line that ends with a backslash continues on the next. Returns the index after the rule at `from`. */
-static size_t join_rule(const struct argv *lines, size_t from, struct buf *rule)
-{
-    for (bool continues = true; continues && from < lines->count; from++) {
-        const char *line = lines->words[from];
-        int len = (int)strcspn(line, "\r");
-
-        continues = len > 0 && line[len - 1] == '\\';
-        buf_printf(rule, "%.*s", len - continues, line);
-    }
-    return from;
-}
-
-static void edit_rule(struct job *job, const struct argv *lines,
-                      const char *rule)
-{
-    bool first = strcmp(job->verb, "add-first") == 0,
-         last = strcmp(job->verb, "add") == 0;
-
-    for (size_t i = 0; i < lines->count;) {
-        struct buf joined = {0};
-        const size_t end = join_rule(lines, i, &joined);
-        const char *line = buf_text(&joined) + strspn(buf_text(&joined), " \t");
-        const bool same = is_same_rule(line, rule + strspn(rule, " \t"));
-
-        if (first && strchr("#\r", *line) == NULL) {
-            buf_printf(&job->edited, "%s\n", rule);
-            first = false;
-        }
-        for (; i < end; i++) {
-            if (!same || last)
-                buf_printf(&job->edited, "%s\n", lines->words[i]);
-        }
-        last &= !same;
-        buf_free(&joined);
-    }
-    if (first || last)
-        buf_printf(&job->edited, "%s\n", rule);
-}
-
-/* Edits `text`, which may be the last result. False: that has changed nothing. */
-static bool edit(struct job *job, const char *text, const char *word)
-{
-    struct buf before = {0};
-    struct argv lines = {0};
-
-    config_file_split(text, &lines);
-    for (size_t i = 0; i < lines.count; i++)
-        buf_printf(&before, "%s\n", lines.words[i]);
-    buf_reset(&job->edited);
-    if (!job->rules)
-        edit_setting(job, &lines);
-    else if (strcmp(job->verb, "load") == 0)
-        buf_printf(&job->edited, "%s", word);
-    else
-        edit_rule(job, &lines, word);
-    const bool changed = strcmp(buf_text(&before), buf_text(&job->edited)) != 0;
-    buf_free(&before);
-    argv_free(&lines);
-    return changed;
-}
-
 /* --- the tasks --- */
 
 static int show(struct job *job)
@@ -386,7 +193,7 @@ static bool loads_plugin(const struct job *job)
 
     for (const char *const *word = job->words; *word != NULL; word++) {
         job->driver->name_of(*word, name);
-        if (is_among(job->driver->loaders, name) &&
+        if (config_edit_is_among(job->driver->loaders, name) &&
             config_task_value_of(*word) != NULL)
             return true;
     }
@@ -434,9 +241,10 @@ static void check_setting(struct job *job, bool changed)
     }
     if (is_refused(job, changed))
         return;
-    if (*place != '\0' && (resets || !is_among(job->driver->additive, name)) &&
-        (resets || !is_among(job->driver->classed, name)) &&
-        (included || job->grouped))
+    if (*place != '\0' &&
+        (resets || !config_edit_is_among(job->driver->additive, name)) &&
+        (resets || !config_edit_is_among(job->driver->classed, name)) &&
+        (included || job->edit.grouped))
         printf(
             "note\t%s is also set in %s, which %s counts after this change.\n",
             name, included ? place : "another section",
@@ -450,7 +258,7 @@ static void check_setting(struct job *job, bool changed)
         !is_in_force(setting))
         printf("restart\t%s\n", name);
     if (!resets) {
-        add_line(job, &job->added);
+        config_edit_add_line(&job->edit, &job->added);
         argv_add(&job->names, "%s", name);
     }
 }
@@ -528,12 +336,12 @@ static int check(struct job *job)
     printf("file\t%s\n", job->file.path);
     for (const char *const *word = job->words; *word != NULL; word++) {
         if (job->rules)
-            edit(job, text, *word);
+            config_edit_apply(&job->edit, text, *word);
         else if (look(job, *word) != 0)
             return 1;
         else
-            check_setting(job, edit(job, text, *word));
-        text = buf_text(&job->edited);
+            check_setting(job, config_edit_apply(&job->edit, text, *word));
+        text = buf_text(&job->edit.text);
     }
     if (job->refusals.len > 0)
         return ORDER_TASK_FAIL(
@@ -568,7 +376,7 @@ static int keep(struct job *job)
 
 /*
  * Returns the text that config-keep has saved, and leaves its edited form in
- * `edited`. NULL: nothing was saved for this ID, or the file is now neither of
+ * `edit`. NULL: nothing was saved for this ID, or the file is now neither of
  * the two, so somebody else has changed it.
  */
 static const char *recall(struct job *job)
@@ -583,8 +391,8 @@ static const char *recall(struct job *job)
     const char *before = strchr(buf_text(&job->kept), '\0') + 1, *text = before;
     for (const char *const *word = job->words; *word != NULL; word++) {
         take(job, *word);
-        edit(job, text, *word);
-        text = buf_text(&job->edited);
+        config_edit_apply(&job->edit, text, *word);
+        text = buf_text(&job->edit.text);
     }
     return strcmp(now, before) == 0 || strcmp(now, text) == 0 ? before : NULL;
 }
@@ -638,7 +446,7 @@ static int change(struct job *job, bool undoes)
 {
     const struct config_driver *driver = job->driver;
     const char *kept = recall(job),
-               *text = undoes ? kept : buf_text(&job->edited);
+               *text = undoes ? kept : buf_text(&job->edit.text);
 
     if (kept == NULL) {
         order_task_say("%s was changed by somebody else, and stays as it is",
@@ -662,44 +470,6 @@ static int change(struct job *job, bool undoes)
            (!undoes && driver->reload != NULL && confirm(job) != 0);
 }
 
-/* Appends the line's value, without quotes, a comment or a last slash. */
-static void add_value(const char *line, struct buf *value)
-{
-    line += strcspn(line, " \t=");
-    line += strspn(line, " \t=");
-    const char quote[] = {*line == '"' || *line == '\'' ? *line++ : '#', 0};
-    size_t len = strcspn(line, quote);
-
-    while (len > 0 && strchr(" \t\r/", line[len - 1]) != NULL)
-        len--;
-    buf_printf(value, "%.*s", (int)len, line);
-}
-
-/* Whether `text` has that line, in any spelling. Redis' CONFIG REWRITE adds quotes, for example. */
-static bool has_line(const struct job *job, const char *text, const char *line)
-{
-    char name[CONFIG_NAME_BYTES];
-    struct buf wanted = {0}, value = {0};
-    struct argv lines = {0};
-    bool found = false;
-
-    add_value(line, &wanted);
-    config_file_split(text, &lines);
-    for (size_t i = 0; !found && i < lines.count; i++) {
-        const char *other = lines.words[i] + strspn(lines.words[i], " \t");
-
-        job->driver->name_of(other, name);
-        buf_reset(&value);
-        add_value(other, &value);
-        found = strcmp(name, job->setting.name) == 0 &&
-                strcmp(buf_text(&value), buf_text(&wanted)) == 0;
-    }
-    argv_free(&lines);
-    buf_free(&wanted);
-    buf_free(&value);
-    return found;
-}
-
 /* Fails for a line that `other` lacks, and that says where the node's own files are. */
 static int check_places(struct job *job, const char *text, const char *other)
 {
@@ -718,7 +488,7 @@ static int check_places(struct job *job, const char *text, const char *other)
             !config_task_matches("@(*tmpdir|include_dir|*cert-dir|*crl_dir|"
                                  "@(innodb_temp_data|server_audit)_file_path)",
                                  name) &&
-            !has_line(job, other, line))
+            !config_edit_has_line(job->driver, other, line))
             rc = ORDER_TASK_FAIL("%s differs from the primary's, and the "
                                  "node's data depend on it: use set instead",
                                  name);
@@ -727,37 +497,14 @@ static int check_places(struct job *job, const char *text, const char *other)
     return rc;
 }
 
-/* Adds the primary's file to `edited`, with this node's own uncopied lines in place of the primary's. */
-static void adapt(struct job *job, const char *own, const char *primarys)
-{
-    struct argv theirs = {0}, ours = {0};
-
-    config_file_split(primarys, &theirs);
-    config_file_split(own, &ours);
-    for (size_t i = 0; i < theirs.count + ours.count; i++) {
-        const bool is_ours = i >= theirs.count;
-        const char *whole =
-                       is_ours ? ours.words[i - theirs.count] : theirs.words[i],
-                   *line = whole + strspn(whole, " \t");
-
-        take(job, line);
-        if (!is_among(job->driver->uncopied, line)
-                ? !is_ours
-                : has_line(job, is_ours ? primarys : own, line) != is_ours)
-            buf_printf(&job->edited, "%s\n", whole);
-    }
-    argv_free(&theirs);
-    argv_free(&ours);
-}
-
 static int copy(struct job *job)
 {
     const char *before = buf_text(&job->file.text), *text = *job->words;
     const bool checks = strcmp(job->id, "back") != 0;
 
     if (checks && job->driver->uncopied != NULL) {
-        adapt(job, before, text);
-        text = buf_text(&job->edited);
+        config_edit_adapt(&job->edit, before, text);
+        text = buf_text(&job->edit.text);
     }
     printf("file\t%s\n", job->file.path);
     if (config_file_print_difference(&job->file, text) != 0)
@@ -810,6 +557,8 @@ int config_task_run(const struct order_call *call,
                       .words = call->words + 2,
                       .rules = strcmp(call->words[1], "settings") != 0};
 
+    job.edit = (struct config_edit){
+        .driver = driver, .verb = job.verb, .setting = &job.setting};
     snprintf(job.kept_name, sizeof job.kept_name, "%s.config",
              ocf_instance(call->ocf));
     /*
@@ -824,7 +573,7 @@ int config_task_run(const struct order_call *call,
         order_task_say("%s", call->database->trouble);
     config_task_free_setting(&job.setting);
     buf_free(&job.file.text);
-    buf_free(&job.edited);
+    buf_free(&job.edit.text);
     buf_free(&job.added);
     argv_free(&job.names);
     buf_free(&job.refusals);
