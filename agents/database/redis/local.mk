@@ -9,6 +9,7 @@ driver_sources += \
 	agents/database/redis/commands/handback.c agents/database/redis/commands/handback.h \
 	agents/database/redis/commands/append_only.c agents/database/redis/commands/append_only.h \
 	agents/database/redis/commands/file_check.c agents/database/redis/commands/file_check.h \
+	agents/database/redis/commands/handshake.c agents/database/redis/commands/handshake.h \
 	agents/database/redis/commands/caution.c agents/database/redis/commands/caution.h \
 	agents/database/redis/commands/cautions.def \
 	agents/database/redis/commands/reconfigure.c agents/database/redis/commands/reconfigure.h \

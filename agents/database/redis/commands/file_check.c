@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agents/database/order/config_certificate.h"
+#include "agents/database/redis/commands/handshake.h"
 #include "agents/database/redis/commands/spelling.h"
 #include "agents/database/redis/report/accounts.h"
 #include "agents/database/redis/server/accepted.h"
@@ -363,14 +364,14 @@ static void warn_of_encodings(const struct redis_session *redis,
     }
 }
 
-/* Those with which a standby with that file would connect. */
+/* Those that a server with that file would show to its clients, or as a `standby` to its primary. */
 static void read_tls_files(const char *path, const struct redis_config *config,
-                           struct redis_tls_files *tls)
+                           bool standby, struct redis_tls_files *tls)
 {
     char word[REDIS_TLS_PATH_BYTES];
 
     read_word(path, config->uid, "tls-client-cert-file", word);
-    const bool client = *word != '\0';
+    const bool client = standby && *word != '\0';
     const struct {
         const char *name;
         char *path;
@@ -428,7 +429,7 @@ static int check_trust(const struct redis_session *redis, const char *path)
         redis_config_read(path, redis->config.uid, &wanted, fault) != 0 ||
         !redis_config_replicates_with_tls(&wanted))
         return 0;
-    read_tls_files(path, &wanted, &tls);
+    read_tls_files(path, &wanted, true, &tls);
     for (size_t i = 0; rc == 0 && i < database->nodes.count; i++) {
         const char *node = database->nodes.list[i].name;
 
@@ -445,21 +446,18 @@ static int check_trust(const struct redis_session *redis, const char *path)
 }
 
 /* A standby shows its server's certificate, unless it has another. Public authorities issue them only for servers. */
-static int check_purpose(const struct redis_session *redis, const char *path,
-                         const char *const *words)
+static int check_purpose(const struct redis_session *redis, const char *path)
 {
     char fault[REDIS_CONFIG_WHY_BYTES], verifies[REDIS_TLS_PATH_BYTES];
     struct redis_config wanted;
     struct redis_tls_files tls;
 
-    while (*words != NULL && !config_task_matches("tls-*", *words))
-        words++;
     read_word(path, redis->config.uid, "tls-auth-clients", verifies);
-    if (*words == NULL || strcasecmp(verifies, "no") == 0 ||
+    if (strcasecmp(verifies, "no") == 0 ||
         redis_config_read(path, redis->config.uid, &wanted, fault) != 0 ||
         !redis_config_replicates_with_tls(&wanted))
         return 0;
-    read_tls_files(path, &wanted, &tls);
+    read_tls_files(path, &wanted, true, &tls);
     const int rc =
         config_certificate_excludes_clients(tls.cert, tls.uid) &&
         ORDER_TASK_FAIL("no standby could log in with %s, which lacks the "
@@ -471,6 +469,56 @@ static int check_purpose(const struct redis_session *redis, const char *path,
     return rc;
 }
 
+/* The test login does not use a TLS port that is only for clients. */
+static int check_handshake(const struct redis_session *redis, const char *path)
+{
+    const uid_t uid = redis->config.uid;
+    char fault[REDIS_CONFIG_WHY_BYTES];
+    struct redis_config wanted;
+    struct redis_handshake tls;
+
+    if (redis_config_read(path, uid, &wanted, fault) != 0 ||
+        atoi(wanted.values[REDIS_SET_TLS_PORT]) == 0)
+        return 0;
+    read_word(path, uid, "tls-protocols", tls.protocols);
+    read_word(path, uid, "tls-ciphers", tls.ciphers);
+    read_word(path, uid, "tls-ciphersuites", tls.suites);
+    read_tls_files(path, &wanted, false, &tls.files);
+    const int rc = redis_handshake_try(&tls);
+
+    explicit_bzero(&tls, sizeof tls);
+    return rc;
+}
+
+/* Whether the change concerns a setting that matches the pattern. */
+static bool concerns(const char *const *words, const char *pattern)
+{
+    char name[CONFIG_NAME_BYTES];
+
+    for (; words != NULL && *words != NULL; words++) {
+        redis_spelling_name_of(*words, name);
+        if (config_task_matches(pattern, name))
+            return true;
+    }
+    return false;
+}
+
+/* The server and its rehearsals have the groups that its user had at the last start. */
+static int refuse_start(const struct redis_session *redis, const char *fault)
+{
+    struct buf text = {0};
+
+    buf_printf(&text, "%s", fault);
+    if (strstr(fault, "Permission denied") != NULL)
+        buf_printf(&text,
+                   ". If the server's user has joined a group for this, first "
+                   "type: hotwarm restart %s",
+                   ocf_instance(redis->ocf));
+    config_task_fail(REDIS_FILE_CHECK_NO_START, buf_text(&text));
+    buf_free(&text);
+    return 1;
+}
+
 int redis_file_check_try(void *context, const char *path,
                          const char *const *words)
 {
@@ -480,14 +528,15 @@ int redis_file_check_try(void *context, const char *path,
 
     if (!redis_accepted_try(redis->ocf, path, redis->database->deadline_ms,
                             fault))
-        return config_task_fail(REDIS_FILE_CHECK_NO_START, fault);
+        return refuse_start(redis, fault);
     if (redis->conn != NULL)
         warn_of_encodings(redis, path);
     return redis->conn != NULL &&
            (check_timeout(redis, path) != 0 || check_saves(redis, path) != 0 ||
             check_users(redis, path) != 0 ||
-            (edits && (check_purpose(redis, path, words) != 0 ||
-                       check_trust(redis, path) != 0)) ||
+            (concerns(words, "tls-*") && (check_handshake(redis, path) != 0 ||
+                                          check_purpose(redis, path) != 0)) ||
+            (edits && check_trust(redis, path) != 0) ||
             check_data_fit(redis, path, edits) != 0);
 }
 
