@@ -223,12 +223,42 @@ static bool is_refused(struct job *job, bool changed)
     return true;
 }
 
+/* The last word after this one that replaces the present setting's value, or NULL. */
+static const char *find_later(const struct job *job, const char *const *word)
+{
+    char name[CONFIG_NAME_BYTES];
+    const char *found = NULL;
+
+    while (*++word != NULL) {
+        job->driver->name_of(*word, name);
+        if (strcmp(name, job->setting.name) == 0 &&
+            !config_edit_is_among(job->driver->classed, name))
+            found = *word;
+    }
+    return found;
+}
+
+static void warn_of_later(const struct job *job, const char *const *word)
+{
+    const char *later = find_later(job, word), *name = job->setting.name;
+
+    if (later != NULL && job->setting.value != NULL &&
+        strcmp(config_task_value_of(later) != NULL ? config_task_value_of(later)
+                                                   : "",
+               job->setting.value) != 0 &&
+        !config_edit_is_among(job->driver->additive, name))
+        printf("warning\t%s is given more than once, and only the last value "
+               "counts.\n",
+               name);
+}
+
 static void check_setting(struct job *job, bool changed)
 {
     struct config_setting *setting = &job->setting;
     const char *name = setting->name, *place = buf_text(&setting->place);
     const bool resets = setting->value == NULL,
-               included = strstr(place, job->file.path) != place;
+               included = strstr(place, job->file.path) != place ||
+                          place[strlen(job->file.path)] != ' ';
 
     /* Only the rehearsal knows the options of a new plugin. */
     if (!setting->known && !resets && loads_plugin(job)) {
@@ -249,7 +279,9 @@ static void check_setting(struct job *job, bool changed)
             "note\t%s is also set in %s, which %s counts after this change.\n",
             name, included ? place : "another section",
             resets ? "still" : "no longer");
-    if (!resets && config_task_matches("'*'", setting->value))
+    if (!resets &&
+        config_task_matches(job->driver->quote == '"' ? "@('*'|\"*\")" : "'*'",
+                            setting->value))
         printf("note\tThe quotes become part of the value of %s.\n", name);
     fputs(buf_text(&setting->notes), stdout);
     if (setting->warning.len > 0 && !is_in_force(setting))
@@ -341,6 +373,8 @@ static int check(struct job *job)
             return 1;
         else
             check_setting(job, config_edit_apply(&job->edit, text, *word));
+        if (!job->rules)
+            warn_of_later(job, word);
         text = buf_text(&job->edit.text);
     }
     if (job->refusals.len > 0)
@@ -404,19 +438,6 @@ static int confirm(struct job *job)
                : 0;
 }
 
-/* Whether a word after this one names the present setting too. */
-static bool is_repeated(const struct job *job, const char *const *word)
-{
-    char name[CONFIG_NAME_BYTES];
-
-    while (*++word != NULL) {
-        job->driver->name_of(*word, name);
-        if (strcmp(name, job->setting.name) == 0)
-            return true;
-    }
-    return false;
-}
-
 /* With `kept`, the saved text, it sets the values that follow that. */
 static int set(struct job *job, const char *kept)
 {
@@ -432,7 +453,7 @@ static int set(struct job *job, const char *kept)
         /* The old content of such a file is gone, and the new one may be what has failed. */
         setting->rereads &= kept == NULL;
         if (rc == 0 && setting->known && !setting->restarts &&
-            !is_in_force(setting) && !is_repeated(job, word))
+            !is_in_force(setting) && find_later(job, word) == NULL)
             argv_add(&words, "%s%s", setting->name,
                      setting->value != NULL ? setting->value - 1 : "");
     }

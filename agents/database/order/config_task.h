@@ -123,7 +123,7 @@ struct config_driver {
     void (*prepare)(void *context, const char *const *words);
 
     /* Each may be NULL. `set` gets all that need no restart, as NAME=VALUE or NAME, because a server may
-     * accept one only together with another. */
+     * accept one only together with another. Only a `classed` name can come twice. */
     int (*set)(void *context, const struct argv *words);
     int (*reload)(void *context);
     int (*confirm)(void *context, const char *const *words);

@@ -11,6 +11,7 @@
 #include "agents/database/redis/commands/file_check.h"
 #include "agents/database/redis/commands/spelling.h"
 #include "agents/database/redis/report/accounts.h"
+#include "agents/database/redis/report/describe.h"
 #include "agents/database/redis/server/accepted.h"
 #include "agents/database/redis/server/endpoint.h"
 #include "agents/database/redis/server/param.h"
@@ -88,6 +89,11 @@ static const char *find_refusal(const char *name, const char *value)
                "Configuration in docs/servers/redis.md)";
     if (value == NULL)
         return "";
+    /* A start would remove them, but CONFIG SET does not. */
+    if ((strcmp(name, "save") == 0 || strcmp(name, CLASSED) == 0) &&
+        strpbrk(value, "\"'") != NULL)
+        return "takes its value without the file's quotes; for an empty one, "
+               "type nothing after the equals sign";
     if (strcmp(name, "min-replicas-max-lag") == 0 && atoi(value) == 0)
         return "must be above 0, or a primary that is cut off would go on "
                "taking writes";
@@ -306,13 +312,40 @@ static void warn(const struct redis_session *redis,
                        : "The user default will need no password.");
 }
 
+/* A reset removes only the main file's lines, which may hide an included one. */
+static void find_place(const struct redis_session *redis,
+                       const struct argv *lines, struct config_setting *setting)
+{
+    const char *path = redis_paths_config(redis->ocf);
+    char name[CONFIG_NAME_BYTES];
+
+    for (size_t i = lines->count; i > 1; i -= 2) {
+        const char *place = lines->words[i - 2] + 2;
+
+        redis_spelling_name_of(lines->words[i - 1], name);
+        if (strcmp(name, setting->name) != 0)
+            continue;
+        const bool hidden = setting->place.len > 0;
+
+        if (!hidden)
+            buf_printf(&setting->place, "%s", place);
+        if (strstr(place, path) == place && place[strlen(path)] == ' ')
+            continue;
+        if (hidden && setting->value == NULL)
+            buf_printf(
+                &setting->notes,
+                "note\t%s is also set in %s, which counts after this change.\n",
+                name, place);
+        return;
+    }
+}
+
 static int look(void *context, struct config_setting *setting)
 {
     struct redis_session *redis = context;
     const char *name = setting->name;
     const struct redisReply *reply =
         REDIS_COMMAND(redis->conn, "CONFIG", "GET", name);
-    char found[CONFIG_NAME_BYTES];
     struct argv lines = {0};
 
     if (reply == NULL)
@@ -328,16 +361,14 @@ static int look(void *context, struct config_setting *setting)
         *name != '\0' && strcmp(name, "appendonly") != 0 &&
         (setting->value == NULL || config_task_matches(STARTING, name) ||
          strstr(redis->conn->error, "duplicate") == NULL);
+    /* The new line may replace one with the other name, which would else count as pending. */
+    setting->rereads |= !setting->restarts && redis_spelling_has_other(name);
     if (config_task_matches(AGENTS, name))
         refuse_agents(redis, setting);
     else
         buf_printf(&setting->refusal, "%s", find_refusal(name, setting->value));
     list(redis, &lines);
-    for (size_t i = lines.count; i > 1 && setting->place.len == 0; i -= 2) {
-        redis_spelling_name_of(lines.words[i - 1], found);
-        if (strcmp(found, name) == 0)
-            buf_printf(&setting->place, "%s", lines.words[i - 2] + 2);
-    }
+    find_place(redis, &lines, setting);
     if (strcmp(name, "requirepass") == 0)
         judge_password(redis, &lines, setting);
     if (strcmp(name, "maxclients") == 0 && setting->value != NULL) {
@@ -361,15 +392,21 @@ static int set(void *context, const struct argv *words)
     const char *aof = NULL;
     char name[CONFIG_NAME_BYTES];
     struct argv command = {0};
+    struct buf classes = {0};
 
     ARGV_ADD(&command, "CONFIG", "SET");
     for (size_t i = 0; i < words->count; i++) {
         redis_spelling_name_of(words->words[i], name);
         if (strcmp(name, "appendonly") == 0)
             aof = words->words[i];
+        else if (strcmp(name, CLASSED) == 0)
+            buf_printf(&classes, " %s", config_task_value_of(words->words[i]));
         else
             ARGV_ADD(&command, name, config_task_value_of(words->words[i]));
     }
+    if (classes.len > 0)
+        ARGV_ADD(&command, CLASSED, buf_text(&classes) + 1);
+    buf_free(&classes);
     const bool done =
         command.count == 2 ||
         redis_conn_ask(redis->conn, (const char *const *)command.words) != NULL;
@@ -380,6 +417,22 @@ static int set(void *context, const struct argv *words)
     if (!done)
         return config_task_fail("", redis->conn->error);
     return aof != NULL ? redis_append_only_switch(redis, aof) : 0;
+}
+
+/* No line changes if a reset concerns a value from CONFIG SET, but only a start ends that. */
+static int try_file(void *context, const char *path, const char *const *words)
+{
+    char name[CONFIG_NAME_BYTES];
+
+    for (const char *const *word = words; word != NULL && *word != NULL;
+         word++) {
+        redis_spelling_name_of(*word, name);
+        if (config_task_value_of(*word) == NULL &&
+            strcmp(name, "appendonly") != 0 &&
+            redis_describe_is_unsaved(context, name))
+            printf("restart\t%s\n", name);
+    }
+    return redis_file_check_try(context, path, words);
 }
 
 static int confirm(void *context, const char *const *words)
@@ -445,7 +498,7 @@ static int run(const struct order_call *call)
         .connect = connect_server,
         .list = list,
         .look = look,
-        .try_file = redis_file_check_try,
+        .try_file = try_file,
         .foresee = redis_file_check_foresee,
         .cautions = redis_caution_rows,
         .judge = redis_caution_judge,

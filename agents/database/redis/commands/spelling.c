@@ -40,6 +40,15 @@ void redis_spelling_name_of(const char *line, char name[CONFIG_NAME_BYTES])
         respell(given, aliases[i][0], aliases[i][1], name);
 }
 
+bool redis_spelling_has_other(const char *name)
+{
+    for (size_t i = 0; i < ALIASES; i++) {
+        if (strstr(name, aliases[i][1]) != NULL)
+            return true;
+    }
+    return false;
+}
+
 void redis_spelling_note_applied(const struct ocf *ocf, const char *name)
 {
     char old[CONFIG_NAME_BYTES];

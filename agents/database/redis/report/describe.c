@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/common/program.h"
 #include "agents/database/redis/copy/repository.h"
 #include "agents/database/redis/replication/resync.h"
 #include "agents/database/redis/report/accounts.h"
@@ -158,6 +159,26 @@ static void add_settings(const struct redis_session *redis,
     settings->has_files =
         redis_config_each(redis_paths_config(redis->ocf), redis->config.uid,
                           add_configured, settings, why) == 0;
+}
+
+bool redis_describe_is_unsaved(void *context, const char *name)
+{
+    const struct redis_session *redis = context;
+    struct settings settings = {0};
+    struct buf report = {0}, line = {0};
+    struct program_seen server;
+
+    program_look(redis->ocf, &server);
+    add_settings(redis, &settings);
+    if (server.state == PROGRAM_RUNS)
+        settings_print(&settings, redis->ocf, server.pid, &report);
+    buf_printf(&line, "\nunsaved %s\n", name);
+    const bool unsaved = strstr(buf_text(&report), buf_text(&line)) != NULL;
+
+    settings_free(&settings);
+    buf_free(&report);
+    buf_free(&line);
+    return unsaved;
 }
 
 static void add_progress(struct redis_conn *conn, struct details *details)

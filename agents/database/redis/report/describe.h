@@ -6,4 +6,7 @@
 
 void redis_describe(void *context, struct details *details);
 
+/* Whether only the running server has that setting's value (report/settings.h). Needs a connection. */
+bool redis_describe_is_unsaved(void *context, const char *name);
+
 #endif
