@@ -1,6 +1,7 @@
 #include "agents/database/redis/commands/caution.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -203,6 +204,13 @@ static void judge_node(const char *node, const char *name, const char *old,
                    "the server swaps or is killed before it reaches that "
                    "limit.\n",
                    memory >> 20, node);
+    if (strcmp(name, "io-threads") == 0 && atol(new) > atol(old) &&
+        atol(new) > sysconf(_SC_NPROCESSORS_ONLN))
+        buf_printf(warnings,
+                   "warning\tio-threads exceeds the processors of %s. The "
+                   "threads then wait for each other, "
+                   "which can slow a busy server down severely.\n",
+                   node);
     if (config_task_matches("*_cpulist", name) && !names_processor(new))
         buf_printf(warnings,
                    "warning\t%s has no effect on %s, which has none of these "
@@ -245,9 +253,50 @@ void redis_caution_judge(void *context, const char *path,
     judge_node(redis->database->self, name, old, new, warnings);
     if (strcmp(name, BUFFER_LIMIT) == 0)
         judge_buffers(path, redis->config.uid, old, warnings);
+    if (strcmp(name, "unixsocketperm") == 0 &&
+        (strtoul(old, NULL, 8) & ~strtoul(new, NULL, 8) & 022) != 0)
+        buf_printf(warnings,
+                   "warning\tunixsocketperm locks out the users who could "
+                   "write to the socket only with the old mode.\n");
     if (strcmp(name, "notify-keyspace-events") == 0)
         judge_events(old, new, warnings);
     if (strcmp(name, "save") == 0 && !redis->info.aof_enabled)
         judge_save(old, is_set ? new : "3600 1 300 100 60 10000", warnings);
     buf_free(&value);
+}
+
+/* --- settings that depend on another --- */
+
+void redis_caution_note_unused(void *context, const char *path,
+                               const char *name)
+{
+    static const struct {
+        const char *names, *other, *fallback, *off;
+    } rows[] = {{"@(appendfsync|?(auto-)aof-*|no-appendfsync-on-rewrite)",
+                 "appendonly", "no", "no"},
+                {"maxmemory-@(policy|samples|eviction-tenacity)", "maxmemory",
+                 "0", "0"},
+                {"lfu-*", "maxmemory-policy", "noeviction", "!(*-lfu)"},
+                {"active-defrag-*", "activedefrag", "no", "no"},
+                {"io-threads-do-reads", "io-threads", "1", "1"},
+                {"oom-score-adj-values", "oom-score-adj", "no", "no"},
+                {"syslog-@(ident|facility)", "syslog-enabled", "no", "no"},
+                {"proc-title-template", "set-proc-title", "yes", "no"},
+                {"tls-!(cluster|replication)", "tls-port", "0", "0"},
+                {"cluster-*", "cluster-enabled", "no", "no"}};
+
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct buf read = {0};
+
+        if (!config_task_matches(rows[i].names, name))
+            continue;
+        const char *value = foresee(context, path, rows[i].other, &read)
+                                ? buf_text(&read)
+                                : rows[i].fallback;
+
+        if (config_task_matches(rows[i].off, value))
+            printf("note\t%s does not serve its purpose while %s is %s.\n",
+                   name, rows[i].other, value);
+        buf_free(&read);
+    }
 }

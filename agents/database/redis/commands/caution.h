@@ -10,4 +10,8 @@ extern const struct config_caution redis_caution_rows[];
 void redis_caution_judge(void *context, const char *path,
                          struct config_setting *setting, struct buf *warnings);
 
+/* Prints a note if another setting of that file turns this one off. */
+void redis_caution_note_unused(void *context, const char *path,
+                               const char *name);
+
 #endif

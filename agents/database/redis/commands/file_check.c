@@ -39,6 +39,19 @@ static void read_directive(void *context, const char *directive,
     }
 }
 
+/* Whether the change concerns a setting that matches the pattern. */
+static bool concerns(const char *const *words, const char *pattern)
+{
+    char name[CONFIG_NAME_BYTES];
+
+    for (; words != NULL && *words != NULL; words++) {
+        redis_spelling_name_of(*words, name);
+        if (config_task_matches(pattern, name))
+            return true;
+    }
+    return false;
+}
+
 enum eviction { EVICTS_NONE, EVICTS_EXPIRING, EVICTS_ANY };
 
 /* Which keys the server may evict with that file. */
@@ -167,10 +180,11 @@ static uint64_t bytes_without_keys(const struct redis_session *redis,
 }
 
 /* After a reset, a default or an included line counts. A standby ignores maxmemory, so trying it there
- * shows nothing. `live`: the server may take the file without a restart. */
+ * shows nothing. With `words`, the server may take the file without a restart. */
 static int check_data_fit(const struct redis_session *redis, const char *path,
-                          bool live)
+                          const char *const *words)
 {
+    const bool live = words != NULL && *words != NULL;
     const uid_t uid = redis->config.uid;
     struct redis_config present, wanted;
     char why[REDIS_CONFIG_WHY_BYTES];
@@ -194,7 +208,10 @@ static int check_data_fit(const struct redis_session *redis, const char *path,
         return 0;
     if (bytes >= needed)
         return check_backlog_fits(redis, path, &present, &wanted, needed, live);
-    if (bytes == redis_config_maxmemory(&present)) {
+    /* CONFIG SET may have given the server more than its file has. */
+    if (bytes == (concerns(words, "maxmemory")
+                      ? redis->info.maxmemory
+                      : redis_config_maxmemory(&present))) {
         warn_of_policy(redis, path);
         return 0;
     }
@@ -490,19 +507,6 @@ static int check_handshake(const struct redis_session *redis, const char *path)
     return rc;
 }
 
-/* Whether the change concerns a setting that matches the pattern. */
-static bool concerns(const char *const *words, const char *pattern)
-{
-    char name[CONFIG_NAME_BYTES];
-
-    for (; words != NULL && *words != NULL; words++) {
-        redis_spelling_name_of(*words, name);
-        if (config_task_matches(pattern, name))
-            return true;
-    }
-    return false;
-}
-
 /* The server and its rehearsals have the groups that its user had at the last start. */
 static int refuse_start(const struct redis_session *redis, const char *fault)
 {
@@ -537,7 +541,7 @@ int redis_file_check_try(void *context, const char *path,
             (concerns(words, "tls-*") && (check_handshake(redis, path) != 0 ||
                                           check_purpose(redis, path) != 0)) ||
             (edits && check_trust(redis, path) != 0) ||
-            check_data_fit(redis, path, edits) != 0);
+            check_data_fit(redis, path, words) != 0);
 }
 
 int redis_file_check_foresee(void *context, const char *path,

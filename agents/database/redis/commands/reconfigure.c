@@ -287,12 +287,6 @@ static void warn(const struct redis_session *redis,
                    "redis-cli --bigkeys finds the longest.");
     if (strcmp(name, "tcp-backlog") == 0 && setting->value != NULL)
         config_task_judge_backlog(setting, redis->database->self);
-    if (strcmp(name, "unixsocketperm") == 0 && *value != '\0' &&
-        (strtoul(buf_text(&setting->running), NULL, 8) &
-         ~strtoul(value, NULL, 8) & 022) != 0)
-        buf_printf(&setting->warning,
-                   "unixsocketperm locks out the users who could write to the "
-                   "socket only with the old mode.");
     if (config_task_matches("tls-?(client-)cert-file", name))
         config_certificate_warn(redis->config.values[REDIS_SET_DIR], value,
                                 redis->config.uid, &setting->warning);
@@ -419,7 +413,6 @@ static int set(void *context, const struct argv *words)
     return aof != NULL ? redis_append_only_switch(redis, aof) : 0;
 }
 
-/* No line changes if a reset concerns a value from CONFIG SET, but only a start ends that. */
 static int try_file(void *context, const char *path, const char *const *words)
 {
     char name[CONFIG_NAME_BYTES];
@@ -427,10 +420,13 @@ static int try_file(void *context, const char *path, const char *const *words)
     for (const char *const *word = words; word != NULL && *word != NULL;
          word++) {
         redis_spelling_name_of(*word, name);
+        /* No line changes if a reset concerns a value from CONFIG SET, but only a start ends that. */
         if (config_task_value_of(*word) == NULL &&
             strcmp(name, "appendonly") != 0 &&
             redis_describe_is_unsaved(context, name))
             printf("restart\t%s\n", name);
+        if (config_task_value_of(*word) != NULL)
+            redis_caution_note_unused(context, path, name);
     }
     return redis_file_check_try(context, path, words);
 }

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -146,6 +147,7 @@ static bool can_log(const struct redis_config *config)
 {
     char path[REDIS_PATH_BYTES];
     struct as_user user;
+    struct stat is;
 
     redis_config_path(config, config->values[REDIS_SET_LOGFILE], path,
                       sizeof path);
@@ -157,6 +159,7 @@ static bool can_log(const struct redis_config *config)
         strncmp(path, "/proc/", 6) == 0)
         return true;
     const bool can = as_user_begin(&user, config->uid, AS_USER_GROUP) == 0 &&
+                     (stat(path, &is) != 0 || !S_ISDIR(is.st_mode)) &&
                      (faccessat(AT_FDCWD, path, W_OK, AT_EACCESS) == 0 ||
                       (errno == ENOENT && faccessat(AT_FDCWD, dirname(path),
                                                     W_OK, AT_EACCESS) == 0));
