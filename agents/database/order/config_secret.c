@@ -54,6 +54,8 @@ static size_t word_length(const char *at)
 static size_t open_length(const char *line)
 {
     const bool account = matches("*([ \t#])user+([ \t])[!= \t]*", line);
+    /* A command's new name serves as a password. */
+    const bool renames = matches("*([ \t#])rename-command[ \t]*", line);
     char word[128];
 
     for (size_t at = 0, len; line[at] != '\0'; at += len > 0 ? len : 1) {
@@ -70,6 +72,9 @@ static size_t open_length(const char *line)
             matches("+([ =])+([! :,])[:,][! ]*", rest))
             return at + len + strcspn(rest, ":,");
         if (matches("-u?*", word) && matches("[:,][! ]*", rest))
+            return at + len;
+        if (renames && len > 0 && strcasecmp(word, "rename-command") != 0 &&
+            !matches("?([\"'])*([ \t])?(\"\"|'')*([ \t\r])", rest))
             return at + len;
         if (account && len > 0 &&
             matches("*([! \t])+([ \t])?([\"'])[<>#!]*", rest))

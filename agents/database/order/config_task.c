@@ -509,9 +509,15 @@ static int check_places(struct job *job, const char *text, const char *other)
             !config_task_matches("@(*tmpdir|include_dir|*cert-dir|*crl_dir|"
                                  "@(innodb_temp_data|server_audit)_file_path)",
                                  name) &&
+            /* The files of Redis 6 and earlier lack this default. */
+            !config_task_matches(
+                "appenddirname+([ \t])?(\")appendonlydir?(\")*([ \t\r])",
+                line) &&
             !config_edit_has_line(job->driver, other, line))
             rc = ORDER_TASK_FAIL("%s differs from the primary's, and the "
-                                 "node's data depend on it: use set instead",
+                                 "node's data depend on it. On a new node, "
+                                 "first make that line the same by hand. "
+                                 "Otherwise use set, if it allows this setting",
                                  name);
     }
     argv_free(&lines);

@@ -52,6 +52,8 @@ static void a_secret_within_a_value_is_cut_off(void **state)
     assert_shown("app.odbc = 'UID=a;PWD=x'", "app.odbc = 'UID=a;PWD (hidden)");
     assert_shown("user app on >x ~* +@all", "user app on (hidden)");
     assert_shown("user app on \">x y\"", "user app on (hidden)");
+    assert_shown("rename-command CONFIG b840",
+                 "rename-command CONFIG (hidden)");
     assert_shown("user default on #5e88 ~*", "user default on (hidden)");
     assert_shown("host a b all radius radiussecrets=x",
                  "host a b all radius radiussecrets (hidden)");
@@ -65,6 +67,7 @@ static void other_lines_stay(void **state)
         "",
         "user = mysql # the server's",
         "ssl_key = /etc/ssl/server.key # renewed",
+        "rename-command KEYS \"\"",
         "password_encryption = md5",
         "innodb_force_primary_key = ON",
         "archive_command = 'pgbackrest --pg1-path=\"$PWD\" archive-push %p'",
