@@ -1,11 +1,14 @@
 #include "agents/database/order/config_edit.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
+#include <stdio.h>
 #include <string.h>
 
 bool config_edit_is_among(const char *pattern, const char *name)
 {
-    return pattern != NULL && config_task_matches(pattern, name);
+    return pattern != NULL &&
+           fnmatch(pattern, name, FNM_EXTMATCH | FNM_CASEFOLD) == 0;
 }
 
 /* --- settings --- */
@@ -15,7 +18,7 @@ void config_edit_add_line(const struct config_edit *edit, struct buf *text)
     const char quote = edit->driver->quote;
 
     if (edit->driver->cumulative != NULL && *edit->setting->value != '\0' &&
-        config_task_matches(edit->driver->cumulative, edit->setting->name))
+        config_edit_is_among(edit->driver->cumulative, edit->setting->name))
         buf_printf(text, "%s%s%c%c\n", edit->setting->name,
                    edit->driver->equals, quote, quote);
     buf_printf(text, "%s%s%s%c", edit->setting->loose ? "loose-" : "",
@@ -44,11 +47,11 @@ static size_t count_rivals(struct config_edit *edit, const struct argv *lines)
         driver->name_of(line, name);
         if (*line == '[' && driver->groups != NULL)
             other = strstr(line, driver->heading) != line &&
-                    config_task_matches(driver->groups, line);
+                    config_edit_is_among(driver->groups, line);
         const bool rival = other && strcasecmp(name, edit->setting->name) == 0;
 
         edit->grouped |= rival;
-        if (rival || config_task_matches("*([ \t!])include*", line) ||
+        if (rival || config_edit_is_among("*([ \t!])include*", line) ||
             (strcmp(name, edit->setting->name) == 0 &&
              config_edit_is_among(driver->classed, name)))
             count = i + 1;
@@ -63,7 +66,8 @@ static bool has_other_class(const char *line, const char *value)
     for (line += strcspn(line, " \t"); *line != '\0';
          line += strcspn(line, " \t")) {
         line += strspn(line, " \t\"'");
-        config_task_name_of(line, class);
+        snprintf(class, sizeof class, "%.*s", (int)strcspn(line, " \t\r='#"),
+                 line);
         if (isalpha((unsigned char)*class) && strcasestr(value, class) == NULL)
             return true;
     }

@@ -451,7 +451,9 @@ static int set(struct job *job, const char *kept)
             kept = strchr(kept, '\0') + 1;
         rc = look(job, kept != NULL ? kept : *word);
         /* The old content of such a file is gone, and the new one may be what has failed. */
-        setting->rereads &= kept == NULL;
+        setting->rereads &=
+            kept == NULL ||
+            !config_task_matches("@(ssl_*|tls-*)", setting->name);
         if (rc == 0 && setting->known && !setting->restarts &&
             !is_in_force(setting) && find_later(job, word) == NULL)
             argv_add(&words, "%s%s", setting->name,

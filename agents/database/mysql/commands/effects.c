@@ -633,6 +633,12 @@ void mysql_effects_judge(const struct mysql_session *session,
         buf_printf(&setting->refusal,
                    "is set by the agent for each node's role: to keep clients "
                    "from writing, revoke their privileges on the primary");
+    else if (config_task_matches("innodb_monitor_@(disable|reset*)",
+                                 setting->name) &&
+             setting->value != NULL)
+        buf_printf(
+            &setting->refusal,
+            "has no effect in an option file: run SET GLOBAL on each node");
     else if (strcmp(setting->name, "version") == 0 && setting->value != NULL)
         buf_printf(&setting->refusal,
                    "is not allowed, because the agent tells the kind of server "

@@ -150,14 +150,12 @@ static void look_for_plugin(struct mysql_conn *conn,
             "uninstall it, or reset the setting that loads it");
 }
 
-/* SET GLOBAL takes no list of InnoDB's counters, and no undo could take it back. */
+/* SET GLOBAL takes no list of InnoDB's counters, and turns none off. */
 static bool needs_start_for_counters(struct config_setting *setting)
 {
-    return config_task_matches("innodb_monitor_@(disable|reset*)",
-                               setting->name) ||
-           (strcmp(setting->name, "innodb_monitor_enable") == 0 &&
-            (setting->value == NULL || strpbrk(setting->value, ",; ") != NULL ||
-             setting->running.len > 0));
+    return strcmp(setting->name, "innodb_monitor_enable") == 0 &&
+           (setting->value == NULL || strpbrk(setting->value, ",; ") != NULL ||
+            setting->running.len > 0);
 }
 
 static bool has_keys(struct mysql_conn *conn)

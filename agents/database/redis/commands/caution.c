@@ -288,7 +288,11 @@ void redis_caution_note_unused(void *context, const char *path,
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct buf read = {0};
 
-        if (!config_task_matches(rows[i].names, name))
+        /* The resource's parameter may give the port on which the standbys use TLS. */
+        if (!config_task_matches(rows[i].names, name) ||
+            (strcmp(rows[i].other, "tls-port") == 0 &&
+             redis_config_replicates_with_tls(
+                 &((struct redis_session *)context)->config)))
             continue;
         const char *value = foresee(context, path, rows[i].other, &read)
                                 ? buf_text(&read)

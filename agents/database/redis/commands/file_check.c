@@ -495,7 +495,8 @@ static int check_handshake(const struct redis_session *redis, const char *path)
     struct redis_handshake tls;
 
     if (redis_config_read(path, uid, &wanted, fault) != 0 ||
-        atoi(wanted.values[REDIS_SET_TLS_PORT]) == 0)
+        (atoi(wanted.values[REDIS_SET_TLS_PORT]) == 0 &&
+         !redis_config_replicates_with_tls(&wanted)))
         return 0;
     read_word(path, uid, "tls-protocols", tls.protocols);
     read_word(path, uid, "tls-ciphers", tls.ciphers);
@@ -523,6 +524,25 @@ static int refuse_start(const struct redis_session *redis, const char *fault)
     return 1;
 }
 
+/* A copy may add a line with the default, which would override an included one. */
+static int check_aof_place(const struct redis_session *redis, const char *path)
+{
+    const uid_t uid = redis->config.uid;
+    char why[REDIS_CONFIG_WHY_BYTES];
+    struct redis_config present, wanted;
+
+    return redis_config_read(redis_paths_config(redis->ocf), uid, &present,
+                             why) == 0 &&
+           redis_config_read(path, uid, &wanted, why) == 0 &&
+           strcmp(present.values[REDIS_SET_APPENDDIRNAME],
+                  wanted.values[REDIS_SET_APPENDDIRNAME]) != 0 &&
+           ORDER_TASK_FAIL(
+               "appenddirname would be %s instead of %s, and the node's data "
+               "depend on it. On a new node, first make that the same by hand",
+               wanted.values[REDIS_SET_APPENDDIRNAME],
+               present.values[REDIS_SET_APPENDDIRNAME]);
+}
+
 int redis_file_check_try(void *context, const char *path,
                          const char *const *words)
 {
@@ -530,6 +550,8 @@ int redis_file_check_try(void *context, const char *path,
     const bool edits = words != NULL && *words != NULL;
     char fault[REDIS_CONFIG_WHY_BYTES];
 
+    if (check_aof_place(redis, path) != 0)
+        return 1;
     if (!redis_accepted_try(redis->ocf, path, redis->database->deadline_ms,
                             fault))
         return refuse_start(redis, fault);
