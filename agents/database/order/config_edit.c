@@ -45,7 +45,7 @@ static size_t count_rivals(struct config_edit *edit, const struct argv *lines)
         const char *line = lines->words[i] + strspn(lines->words[i], " \t");
 
         driver->name_of(line, name);
-        if (*line == '[' && driver->groups != NULL)
+        if (*line == '[' && driver->heading != NULL)
             other = strstr(line, driver->heading) != line &&
                     config_edit_is_among(driver->groups, line);
         const bool rival = other && strcasecmp(name, edit->setting->name) == 0;

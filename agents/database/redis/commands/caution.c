@@ -44,27 +44,30 @@ static uint64_t limit_of(const char *word)
     return bytes != 0 ? bytes : UINT64_MAX;
 }
 
+#define WORD "%*[ \t\"']%31[^ \t\r\"']"
+
+/* The server splits a quoted value too, so quotes count as blanks. */
 static void read_limits(void *context, const char *name, const char *rest)
 {
     struct buffer_limit *limits = context;
-    char words[4][REDIS_SETTING_BYTES];
-    size_t count = 0;
+    char words[4][32];
+    struct buf text = {0};
+    int len;
 
-    while (strcasecmp(name, BUFFER_LIMIT) == 0 &&
-           redis_config_next_argument(&rest, words[count], sizeof words[0])) {
-        /* The server splits a quoted value too. */
-        if (strchr(words[count], ' ') != NULL) {
-            read_limits(limits, name, words[count]);
-            continue;
-        }
-        count = (count + 1) % 4;
-        for (size_t i = 0; count == 0 && i < CLASSES; i++) {
+    buf_printf(&text, " %s", rest);
+    for (const char *at = buf_text(&text);
+         strcasecmp(name, BUFFER_LIMIT) == 0 &&
+         sscanf(at, WORD WORD WORD WORD "%n", words[0], words[1], words[2],
+                words[3], &len) == 4;
+         at += len) {
+        for (size_t i = 0; i < CLASSES; i++) {
             if (config_task_matches(classes[i].names, words[0]))
                 limits[i] = (struct buffer_limit){limit_of(words[1]),
                                                   limit_of(words[2]),
                                                   strtoull(words[3], NULL, 10)};
         }
     }
+    buf_free(&text);
 }
 
 static bool is_unlimited(const struct buffer_limit *limit)

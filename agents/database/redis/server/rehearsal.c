@@ -82,8 +82,10 @@ static enum last_good reject(struct redis_rehearsal *rehearsal,
     char *fault = rehearsal->fault;
     const size_t size = sizeof rehearsal->fault;
 
+    static const char more[] = " ...";
+
     if ((size_t)snprintf(fault, size, "%s: %s", place, why) >= size)
-        strcpy(memrchr(fault, ' ', size - strlen(" ...")), " ...");
+        memcpy(memrchr(fault, ' ', size - strlen(more)), more, sizeof more);
     return LAST_GOOD_REJECTED;
 }
 
