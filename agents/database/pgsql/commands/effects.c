@@ -472,10 +472,10 @@ static const struct need {
      "logging_collector", "off", "is off"},
     {"log_destination", "*@(csv|json)log*", "logging_collector", "off",
      "is off"},
-    {"log_rotation_size", "!(0)", "log_filename", "!(*%[HIMRSTcs]*)",
+    {"log_rotation_size", "!(0)", "log_filename", "!(*%[HIRST]*)",
      "has no time of day"},
     {"log_rotation_age", "[1-9]?([0-9])?([0-9])", "log_filename",
-     "!(*%[HIMRSTcs]*)", "has no time of day"},
+     "!(*%[HIRST]*)", "has no time of day"},
     {"auto_explain.!(log_min_duration)", "*", "auto_explain.log_min_duration",
      "?(-1)", "is -1"},
     {"auto_explain.log_@(buffers|timing|triggers|wal)", CONFIG_CAUTION_ON,
@@ -597,6 +597,9 @@ int pgsql_effects_try_running(const struct pgsql_session *session,
                                  pgsql_conn_quote(value, quoted));
         free(quoted);
     }
+    if (!works && (!pgsql_conn_refused(conn) ||
+                   strstr(pgsql_conn_error(conn), "No such file") != NULL))
+        return ORDER_TASK_FAIL("%s: %s", name, pgsql_conn_error(conn));
     return !works && ORDER_TASK_FAIL("only a newly started server can use this "
                                      "%s (%s). First type: hotwarm restart %s",
                                      name, pgsql_conn_error(conn),

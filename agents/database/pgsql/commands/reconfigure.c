@@ -190,7 +190,7 @@ static void warn_of_spelling(struct config_setting *setting, const char *unit)
         return;
     /* Whole minutes, if these were seconds, and no round number of milliseconds. */
     if (strcmp(unit, "ms") == 0 &&
-        config_task_matches("!(wal_receiver)_timeout", name) &&
+        config_task_matches("!(wal_receiver|?(dead)lock)_timeout", name) &&
         atoll(value) % 60 == 0 && atoll(value) % 500 != 0)
         buf_printf(&setting->warning,
                    "%s=%s counts milliseconds. For seconds, give %ss.", name,
@@ -246,7 +246,11 @@ static int look(void *context, struct config_setting *setting)
         config_certificate_warn_authorities(
             session->paths.data, buf_text(&setting->running), value,
             session->paths.dir.uid, &setting->warning);
-    setting->restarts = pgsql_conn_number(conn, "restarts") == 1 || commits;
+    setting->restarts =
+        pgsql_conn_number(conn, "restarts") == 1 ||
+        (commits &&
+         !(value != NULL && config_task_matches(CONFIG_CAUTION_ON, value) &&
+           strcmp(buf_text(&setting->running), "on") == 0));
     setting->pending = pgsql_conn_number(conn, "pending_restart") == 1;
     if (pgsql_conn_number(conn, "passed") == 1 ||
         config_task_matches(AGENTS, name) ||
@@ -284,9 +288,10 @@ static int try_file(void *context, const char *path, const char *const *words)
 
     /* A copy has no connection, and may replace a broken configuration together with the rules. */
     ARGV_ADD(&argv, "hotwarm-postgresql",
-             tls             ? "try_edited_tls"
-             : words != NULL ? "try_edited"
-                             : "try_rules",
+             tls              ? "try_edited_tls"
+             : words == NULL  ? "try_rules"
+             : *words != NULL ? "try_edited"
+                              : "try_copied",
              paths->bin, paths->data,
              words != NULL || session->conn != NULL ? paths->config
                                                     : "/dev/null",
