@@ -314,7 +314,9 @@ static void name_idle_rules(struct pgsql_conn *conn, const char *path,
             RULES
             ", added AS (SELECT * FROM rule WHERE NOT vague AND f NOT IN "
             "(" RULES "SELECT f FROM rule)) "
-            "SELECT string_agg(name, ', ' ORDER BY name) AS list FROM (SELECT "
+            "SELECT array_to_string((array_agg(name ORDER BY name))[:20], ', "
+            "') || CASE WHEN count(*) > 20 THEN ', and others' ELSE '' END AS "
+            "list FROM (SELECT "
             "'database ' || d FROM added, unnest(dbs) d WHERE d !~ "
             "'^(all|replication|same(user|role|group))$|^[@/]' AND d NOT IN "
             "(SELECT datname FROM pg_database) "
