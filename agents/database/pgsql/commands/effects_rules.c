@@ -8,6 +8,11 @@
 #include "agents/database/pgsql/commands/effects.h"
 #include "agents/database/pgsql/server/param.h"
 
+/* The words of the line `bare`. Blanks within quotes, or after a comma, do not end one. */
+#define FIELDS                                                                 \
+    "CAST(ARRAY(SELECT m[1] FROM regexp_matches(bare, "                        \
+    "'(?:\"[^\"]*\"|,\\s*|[^\\s\"])+', 'g') m) AS text[])"
+
 /* Takes the path. A rule with quotes before its options, or an inclusion, is `vague`. encode() doubles the
  * backslash of a continued line. Without TLS, hostssl matches nobody. A `masked` address has its netmask in
  * the next column. inet refuses one with fewer than four numbers, which the server accepts. */
@@ -25,7 +30,7 @@
     "regexp_split_to_table(regexp_replace(encode(pg_read_binary_file(%s), "    \
     "'escape'), '\\\\\\\\\\r*\\n', '', 'g'), '\\n') "                          \
     "WITH ORDINALITY t (line, n), btrim(regexp_replace(line, '#.*', ''), "     \
-    "E' \\t\\r') bare, regexp_split_to_array(bare, '\\s+') f, "                \
+    "E' \\t\\r') bare, " FIELDS " f, "                                         \
     "textregexeq(f[4] || ' ' || f[5], '^[0-9a-fA-F:.]+ [0-9a-fA-F]*[:.]') "    \
     "masked, "                                                                 \
     "lower(f[4 + (f[1] <> 'local')::int + (masked IS TRUE)::int]) method, "    \
@@ -215,25 +220,37 @@ static void name_doubtful(const struct argv *present, const char *wanted)
     buf_free(&list);
 }
 
-/* Such a rule matches the account, and then cannot verify its password. */
+/* Such a rule matches the account, and then cannot verify its password. Only the server knows whom a list in a
+ * file or a pattern names. */
 static void name_old_hashes(struct pgsql_conn *conn, const char *path,
                             const char *present)
 {
     char quoted[2][2 * PATH_MAX + 64];
 
-    if (pgsql_conn_query(
-            conn,
-            "SELECT string_agg(rolname, ', ' ORDER BY rolname) AS list FROM "
-            "pg_authid r WHERE rolcanlogin AND rolpassword ^@ 'md5' AND EXISTS "
-            "(SELECT FROM ((" RULES "SELECT users, f FROM rule) EXCEPT (" RULES
-            "SELECT users, f FROM rule)) added "
-            "WHERE 'scram-sha-256' = ANY (f[5:6]) AND users && (ARRAY['all', "
-            "rolname::text] || " GROUPS "))",
-            pgsql_conn_quote(path, quoted[0]),
-            pgsql_conn_quote(present, quoted[1])) &&
-        *pgsql_conn_text(conn, "list") != '\0')
-        printf("warning\tA rule with scram-sha-256 refuses these roles until "
-               "their MD5 passwords are set again: %s.\n",
+    for (bool more = pgsql_conn_query(
+             conn,
+             "WITH added AS MATERIALIZED (SELECT coalesce(m[1], m[2]) AS name "
+             "FROM ((" RULES "SELECT f, method FROM rule) EXCEPT (" RULES
+             "SELECT f, method FROM rule)) a, "
+             "regexp_matches(f[3], '\"([^\"]*)\"|([^\\s,\"]+)', 'g') m WHERE "
+             "method = 'scram-sha-256') "
+             "SELECT sure::int, string_agg(rolname, ', ' ORDER BY rolname) AS "
+             "list FROM "
+             "(SELECT rolname, ARRAY(TABLE added) && (ARRAY['all', "
+             "rolname::text] || " GROUPS ") AS sure "
+             "FROM pg_authid r WHERE rolcanlogin AND rolpassword ^@ 'md5') old "
+             "WHERE sure OR EXISTS (SELECT FROM added WHERE name ~ '^[@/]') "
+             "GROUP BY old.sure",
+             pgsql_conn_quote(path, quoted[0]),
+             pgsql_conn_quote(present, quoted[1]));
+         more && *pgsql_conn_text(conn, "list") != '\0';
+         more = pgsql_conn_next(conn))
+        printf("warning\t%s refuses these roles until their MD5 passwords are "
+               "set again: %s.\n",
+               pgsql_conn_number(conn, "sure") == 1
+                   ? "A rule with scram-sha-256"
+                   : "If its list or pattern names them, a rule with "
+                     "scram-sha-256",
                pgsql_conn_text(conn, "list"));
 }
 
