@@ -279,10 +279,12 @@ static void check_setting(struct job *job, bool changed)
             "note\t%s is also set in %s, which %s counts after this change.\n",
             name, included ? place : "another section",
             resets ? "still" : "no longer");
-    if (!resets &&
+    if (!resets && strcmp(setting->value, buf_text(&setting->running)) != 0 &&
         config_task_matches(job->driver->quote == '"' ? "@('*'|\"*\")" : "'*'",
                             setting->value))
-        printf("note\tThe quotes become part of the value of %s.\n", name);
+        printf("warning\tThe quotes become part of the value of %s. Give it "
+               "without the file's quotes.\n",
+               name);
     fputs(buf_text(&setting->notes), stdout);
     if (setting->warning.len > 0 && !is_in_force(setting))
         printf("warning\t%s\n", buf_text(&setting->warning));
