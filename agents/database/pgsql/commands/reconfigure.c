@@ -278,6 +278,60 @@ static bool names_any(const char *const *words, const char *pattern)
     return words != NULL && *words != NULL;
 }
 
+static const struct config_caution cautions[] = {
+#include "agents/database/pgsql/commands/cautions.def"
+    {0}};
+
+/* The program knows no library's settings, so it prints them as the file spells them, and lacks their defaults. */
+static void judge(void *context, const char *path,
+                  struct config_setting *setting, struct buf *warnings)
+{
+    const struct pgsql_paths *paths = &((struct pgsql_session *)context)->paths;
+    const char *name = setting->name;
+    struct buf old = {0}, new = {0};
+    const bool was = pgsql_effects_read(paths, paths->config, name, &old) == 0,
+               will = pgsql_effects_read(paths, path, name, &new) == 0;
+
+    config_caution_judge(cautions, name, was ? buf_text(&old) : NULL,
+                         will ? buf_text(&new) : NULL, warnings);
+    buf_free(&old);
+    buf_free(&new);
+}
+
+/* The reset of a directive such as include removes all its lines, and so changes settings that it does not name. */
+static void warn_of_included(struct pgsql_session *session, const char *path)
+{
+    const struct pgsql_paths *paths = &session->paths;
+    struct buf lost = {0}, warnings = {0};
+    struct argv names = {0};
+
+    list(session, &names);
+    for (size_t i = 0; i < names.count; i++) {
+        const char *name = names.words[i];
+        struct buf old = {0}, new = {0};
+        const bool was = pgsql_effects_read(paths, paths->config, name, &old) ==
+                         0,
+                   will = pgsql_effects_read(paths, path, name, &new) == 0;
+
+        if (was && strcmp(buf_text(&old), buf_text(&new)) != 0) {
+            buf_printf(&lost, "%s%s", lost.len > 0 ? ", " : "", name);
+            config_caution_judge(cautions, name, buf_text(&old),
+                                 will ? buf_text(&new) : NULL, &warnings);
+        }
+        buf_free(&old);
+        buf_free(&new);
+    }
+    if (lost.len > 0)
+        printf(
+            "warning\tWithout the included files, these settings change, some "
+            "perhaps only at the next start: %s. "
+            "To keep a value, first type: hotwarm config %s set NAME=VALUE\n%s",
+            buf_text(&lost), ocf_instance(session->ocf), buf_text(&warnings));
+    argv_free(&names);
+    buf_free(&lost);
+    buf_free(&warnings);
+}
+
 static int try_file(void *context, const char *path, const char *const *words)
 {
     struct pgsql_session *session = context;
@@ -306,6 +360,8 @@ static int try_file(void *context, const char *path, const char *const *words)
         return 1;
     if (words != NULL)
         pgsql_effects_note_needs(session, path, words);
+    if (names_any(words, "include?(_dir|_if_exists)"))
+        warn_of_included(session, path);
     if (tls)
         pgsql_effects_warn_of_lists(paths, path);
     if (tls && pgsql_effects_tls_needs_start(session, path))
@@ -332,26 +388,6 @@ static int foresee(void *context, const char *path, const struct argv *names,
     }
     buf_free(&value);
     return rc;
-}
-
-static const struct config_caution cautions[] = {
-#include "agents/database/pgsql/commands/cautions.def"
-    {0}};
-
-/* The program knows no library's settings, so it prints them as the file spells them, and lacks their defaults. */
-static void judge(void *context, const char *path,
-                  struct config_setting *setting, struct buf *warnings)
-{
-    const struct pgsql_paths *paths = &((struct pgsql_session *)context)->paths;
-    const char *name = setting->name;
-    struct buf old = {0}, new = {0};
-    const bool was = pgsql_effects_read(paths, paths->config, name, &old) == 0,
-               will = pgsql_effects_read(paths, path, name, &new) == 0;
-
-    config_caution_judge(cautions, name, was ? buf_text(&old) : NULL,
-                         will ? buf_text(&new) : NULL, warnings);
-    buf_free(&old);
-    buf_free(&new);
 }
 
 static int reload(void *context)
