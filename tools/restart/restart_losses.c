@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agents/database/report/details.h"
 #include "agents/database/report/inspection.h"
 #include "agents/database/report/settings.h"
+#include "tools/commands/move_check.h"
 #include "tools/facts/database.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/reports.h"
@@ -93,7 +93,7 @@ static bool note_emptied_tables(const struct group *group)
     return any;
 }
 
-/* The standbys' statements, such as a nightly dump, and base backups anywhere. Returns whether there are any. */
+/* The standbys' statements, such as a nightly dump, and base backups and events anywhere. Returns whether there are any. */
 static bool note_ended_work(const struct group *group)
 {
     bool any = false;
@@ -104,7 +104,7 @@ static bool note_ended_work(const struct group *group)
         reports_add_statements_of(group, member, found);
         TREE_EACH (statement, found, "statements") {
             if (member == database_primary_or_candidate(group) &&
-                !tree_is(statement, "kind", DETAILS_BASE_BACKUP))
+                !move_check_only_warns(statement))
                 continue;
             cluster_note(
                 group->cluster,
@@ -149,6 +149,15 @@ bool restart_losses_note_settings(const struct group *group,
             "A restart takes back what only the running servers have: %s. To "
             "keep a setting, first type: hotwarm config %s set NAME=VALUE",
             buf_text(&unsaved), group->name);
+    if (is_listed(buf_text(&unsaved), "maxmemory?(-policy)"))
+        cluster_note(
+            into,
+            "If the data have outgrown the file's maxmemory, the next primary "
+            "evicts keys at once, "
+            "on all nodes, or refuses writes. To keep the keys, first set the "
+            "values that this "
+            "prints: hotwarm config %s show maxmemory maxmemory-policy",
+            group->name);
     if (any_reports(group, "\n" SETTINGS_UNSAVED_ACCOUNT " "))
         cluster_note(into,
                      "To keep a user, first run ACL SAVE on each node; without "
