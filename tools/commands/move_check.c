@@ -141,19 +141,13 @@ void move_check_failover(const struct group *group, const struct call *call,
     check_all(group, call, result, node, false);
 }
 
-bool move_check_only_warns(const json_t *statement)
-{
-    return tree_is(statement, "kind", DETAILS_BASE_BACKUP) ||
-           tree_is(statement, "kind", DETAILS_EVENT);
-}
-
 void move_check_statements(const struct group *group, json_t *result,
                            bool refuses)
 {
     reports_add_statements(group, result);
     TREE_EACH (statement, result, "statements")
         findings_add(result,
-                     refuses && !move_check_only_warns(statement)
+                     refuses && !tree_is(statement, "kind", DETAILS_BASE_BACKUP)
                          ? SWITCHOVER_LONG_REFUSED
                          : SWITCHOVER_LONG,
                      group->name, tree_get_text(statement, "kind"),

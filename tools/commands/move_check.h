@@ -23,11 +23,8 @@ void move_check(const struct group *group, const struct call *call,
 void move_check_failover(const struct group *group, const struct call *call,
                          json_t *result, const char *node);
 
-/* For an item of "statements" (facts/reports.h). A base backup or a scheduled event may run for hours, and
- * would hold up scripts and the undo of a change. */
-bool move_check_only_warns(const json_t *statement);
-
-/* Adds the list "statements", and a finding for each: an error if `refuses`, apart from those. */
+/* Adds the list "statements" (facts/reports.h), and a finding for each: an error if `refuses`. A base backup
+ * only gets a warning, because it may run for hours, and would hold up scripts and the undo of a change. */
 void move_check_statements(const struct group *group, json_t *result,
                            bool refuses);
 

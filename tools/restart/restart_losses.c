@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "agents/database/report/details.h"
 #include "agents/database/report/inspection.h"
 #include "agents/database/report/settings.h"
-#include "tools/commands/move_check.h"
 #include "tools/facts/database.h"
 #include "tools/facts/lines.h"
 #include "tools/facts/reports.h"
@@ -93,7 +93,7 @@ static bool note_emptied_tables(const struct group *group)
     return any;
 }
 
-/* The standbys' statements, such as a nightly dump, and base backups and events anywhere. Returns whether there are any. */
+/* The standbys' statements, such as a nightly dump, and base backups anywhere. Returns whether there are any. */
 static bool note_ended_work(const struct group *group)
 {
     bool any = false;
@@ -104,7 +104,7 @@ static bool note_ended_work(const struct group *group)
         reports_add_statements_of(group, member, found);
         TREE_EACH (statement, found, "statements") {
             if (member == database_primary_or_candidate(group) &&
-                !move_check_only_warns(statement))
+                !tree_is(statement, "kind", DETAILS_BASE_BACKUP))
                 continue;
             cluster_note(
                 group->cluster,

@@ -88,13 +88,13 @@ void details_add_statement(struct details *details,
                                           "SCHEMA",
                                           NULL};
     static const char *const verbs[] = {
-        "SELECT",      "INSERT",   "UPDATE", "DELETE",   "MERGE",
-        "REPLACE",     "WITH",     "COPY",   "LOAD",     "TRUNCATE",
-        "CALL",        "DO",       "VACUUM", "ANALYZE",  "REINDEX",
-        "CLUSTER",     "OPTIMIZE", "REPAIR", "REFRESH",  "LOCK",
-        "FLUSH",       "BACKUP",   "COMMIT", "ROLLBACK", "EXECUTE",
-        "FETCH",       "RENAME",   "CHECK",  "BEGIN",    DETAILS_BASE_BACKUP,
-        DETAILS_EVENT, NULL};
+        "SELECT",  "INSERT",   "UPDATE", "DELETE",   "MERGE",
+        "REPLACE", "WITH",     "COPY",   "LOAD",     "TRUNCATE",
+        "CALL",    "DO",       "VACUUM", "ANALYZE",  "REINDEX",
+        "CLUSTER", "OPTIMIZE", "REPAIR", "REFRESH",  "LOCK",
+        "FLUSH",   "BACKUP",   "COMMIT", "ROLLBACK", "EXECUTE",
+        "FETCH",   "RENAME",   "CHECK",  "BEGIN",    DETAILS_BASE_BACKUP,
+        NULL};
     const char *sql = statement->sql, *verb = keyword(&sql, definitions);
     const char *object = *verb != '\0' ? keyword(&sql, objects) : "";
 

@@ -53,9 +53,6 @@ enum {
 /* The kind of statement under which a running pg_basebackup is reported. */
 #define DETAILS_BASE_BACKUP "BASE_BACKUP"
 
-/* The same for a scheduled event that has run for long, although its present statement has not. */
-#define DETAILS_EVENT "EVENT"
-
 /* A driver's note (run_dir.h) for the line copy_reason. */
 #define DETAILS_REFUSAL "copy-reason"
 

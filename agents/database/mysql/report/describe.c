@@ -16,7 +16,6 @@
 #include "agents/database/mysql/session.h"
 #include "agents/database/runtime/budget.h"
 #include "agents/database/runtime/readers.h"
-#include "agents/database/runtime/run_dir.h"
 
 /*
  * These settings are not compared between nodes. They belong to one node or
@@ -193,47 +192,6 @@ static void add_settings(struct mysql_conn *conn, bool writable,
     details->settings->families = families;
 }
 
-/* The server tells only the age of an event's present statement. So the oldest running event counts from the
- * monitor that has first seen it. `listed` has the IDs that are reported already, each between blanks. */
-static void add_event(struct mysql_conn *conn, struct details *details,
-                      const char *listed)
-{
-    static const char NOTE[] = "event";
-    char text[RUN_DIR_NOTE_BYTES];
-    uint64_t seen, since_ms;
-
-    if (!mysql_conn_exec(conn,
-                         "SELECT id, user AS account, db AS db_name FROM "
-                         "information_schema.processlist "
-                         "WHERE %s AND command = 'Connect' AND db IS NOT NULL "
-                         "AND host NOT LIKE '%%:%%' ORDER BY id LIMIT 1",
-                         MYSQL_CLIENTS_ALL))
-        return;
-    const uint64_t id = mysql_conn_number(conn, "id"), now_ms = ocf_now_ms();
-
-    if (id == 0) {
-        run_dir_remove(details->ocf, NOTE);
-        return;
-    }
-    if (sscanf(run_dir_read_note(details->ocf, NOTE, text),
-               "%" SCNu64 " %" SCNu64, &seen, &since_ms) != 2 ||
-        seen != id || since_ms > now_ms) {
-        run_dir_note(details->ocf, NOTE, "%" PRIu64 " %" PRIu64, id, now_ms);
-        return;
-    }
-    const uint64_t age_s = (now_ms - since_ms) / 1000;
-
-    snprintf(text, sizeof text, " %" PRIu64 " ", id);
-    if (age_s >= DETAILS_LONG_S && strstr(listed, text) == NULL)
-        details_add_statement(details,
-                              &(struct details_statement){
-                                  .id = id,
-                                  .age_s = age_s,
-                                  .user = mysql_conn_text(conn, "account"),
-                                  .database = mysql_conn_text(conn, "db_name"),
-                                  .sql = DETAILS_EVENT});
-}
-
 /*
  * Lists the long statements, and the long transactions that have written.
  * Connection pools keep transactions open that have only read, and those must
@@ -246,7 +204,6 @@ static void add_statements(struct mysql_conn *conn,
 {
     char list[RESOLVER_LIST_BYTES];
     const char *readers = readers_addresses(database, list);
-    struct buf listed = {0};
 
     mysql_conn_exec(conn, "SET SESSION time_zone=SYSTEM");
     mysql_conn_exec(
@@ -262,8 +219,7 @@ static void add_statements(struct mysql_conn *conn,
         MYSQL_CLIENTS_ALL, *readers == '\0', readers,
         (int)strcspn(database->self, "'\\"), database->self, DETAILS_LONG_S,
         DETAILS_STATEMENTS);
-    for (; mysql_conn_number(conn, "id") != 0; mysql_conn_next(conn)) {
-        buf_printf(&listed, " %s ", mysql_conn_text(conn, "id"));
+    for (; mysql_conn_number(conn, "id") != 0; mysql_conn_next(conn))
         details_add_statement(details,
                               &(struct details_statement){
                                   .id = mysql_conn_number(conn, "id"),
@@ -271,10 +227,6 @@ static void add_statements(struct mysql_conn *conn,
                                   .user = mysql_conn_text(conn, "account"),
                                   .database = mysql_conn_text(conn, "db_name"),
                                   .sql = mysql_conn_text(conn, "text")});
-    }
-    if (details->promoted)
-        add_event(conn, details, buf_text(&listed));
-    buf_free(&listed);
 }
 
 /* What it has received, but not applied. Offsets in different files cannot be compared. */

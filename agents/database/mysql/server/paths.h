@@ -76,7 +76,6 @@
  *   accounts         account         what the accounts were last created from
  *   hotwarm.host.*   hosts           as above; hosts.tried has when names were last resolved
  *   events-paused    events          the agent keeps the scheduler off; until a promotion or start
- *   event            describe        a note: the oldest running event, and since when; until it ends
  *   followed         errant          MySQL's UUID and GTIDs when it last began to follow
  *   retired          errant          MySQL's highest own GTID that was dropped; for that UUID
  *   logged           logging         a MariaDB primary's last position; for its term
